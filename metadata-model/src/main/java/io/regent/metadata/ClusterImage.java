@@ -196,6 +196,11 @@ public final class ClusterImage {
         return knowledge.avoided();
     }
 
+    /** The brokers that the controller asks before a planned change takes a leader away from them. */
+    public Set<Integer> askedLeaders() {
+        return knowledge.askedLeaders();
+    }
+
     public RollCall rollCall() {
         return knowledge.rollCall();
     }

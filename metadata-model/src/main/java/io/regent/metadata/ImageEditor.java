@@ -68,6 +68,7 @@ public final class ImageEditor {
     private RollCall rollCall;
     private PSet<Integer> unreachable;
     private PSet<Integer> avoided;
+    private Set<Integer> askedLeaders;
 
     /** A topic whose partitions are being edited. */
     private static final class OpenTopic {
@@ -122,6 +123,7 @@ public final class ImageEditor {
         this.rollCall = base.knowledge.rollCall();
         this.unreachable = base.knowledge.unreachable();
         this.avoided = base.knowledge.avoided();
+        this.askedLeaders = base.knowledge.askedLeaders();
         this.comparisons = base.comparisons().running().edit();
         this.ticks = base.comparisons().ticks();
     }
@@ -167,6 +169,12 @@ public final class ImageEditor {
     /** Replaces the set of {@link ClusterImage#unreachable} brokers. */
     public ImageEditor setUnreachable(Set<Integer> brokerIds) {
         unreachable = HashTreePSet.from(brokerIds);
+        return this;
+    }
+
+    /** Replaces the set of {@link ClusterImage#askedLeaders}. */
+    public ImageEditor setAskedLeaders(Set<Integer> brokerIds) {
+        askedLeaders = Set.copyOf(brokerIds);
         return this;
     }
 
@@ -528,7 +536,8 @@ public final class ImageEditor {
                         minIsr,
                         rollCall,
                         unreachable,
-                        avoided));
+                        avoided,
+                        askedLeaders));
     }
 
     /** The difference between {@link #base} and {@link #image}. */

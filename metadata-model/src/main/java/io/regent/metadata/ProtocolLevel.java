@@ -41,6 +41,11 @@ public enum ProtocolLevel {
         return compareTo(V2_8) >= 0;
     }
 
+    /** Whether the version may be below 3.0, from which on brokers write only records with leader epochs. */
+    public boolean mayHaveOldRecords() {
+        return compareTo(V2_8) <= 0;
+    }
+
     public boolean hasLeaderRecovery() {
         return compareTo(V3_2) >= 0;
     }

@@ -1,5 +1,6 @@
 package io.regent.metadata;
 
+import java.util.Set;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PSet;
 
@@ -9,6 +10,7 @@ import org.pcollections.PSet;
  * @param isStored see {@link ClusterImage#storesHistory}; false where {@code /regent} may not be created
  * @param unreachable see {@link ClusterImage#unreachable}
  * @param avoided see {@link ClusterImage#avoided}
+ * @param askedLeaders see {@link ClusterImage#askedLeaders}
  */
 record ReplicaKnowledge(
         KnownBrokers knownBrokers,
@@ -17,7 +19,8 @@ record ReplicaKnowledge(
         MinIsrOverrides minIsr,
         RollCall rollCall,
         PSet<Integer> unreachable,
-        PSet<Integer> avoided) {
+        PSet<Integer> avoided,
+        Set<Integer> askedLeaders) {
 
     static final ReplicaKnowledge EMPTY = new ReplicaKnowledge(
             KnownBrokers.NONE,
@@ -26,5 +29,6 @@ record ReplicaKnowledge(
             MinIsrOverrides.NONE,
             RollCall.NONE,
             HashTreePSet.empty(),
-            HashTreePSet.empty());
+            HashTreePSet.empty(),
+            Set.of());
 }

@@ -117,6 +117,7 @@ public final class Controller {
             case Event.MarksObserved observed -> maintenance.observed(now, observed);
             case Event.HandoverDue due -> maintenance.handOver(now);
             case Event.HandoverStepDue due -> handovers.step(now, due);
+            case Event.ProposalsAnswered answered -> handovers.answered(now, answered);
             case Event.PlanObserved observed -> plans.observed(now, observed);
             case Event.PlanStepDue due -> plans.step(now, due);
             case Event.ThrottlesLeftOver left -> plans.removeThrottles(now);

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,6 +94,7 @@ final class ActiveTerm {
     private boolean loaded;
     private int waitingRequests;
     private long nextRequest;
+    private long nextQuestion;
 
     /**
      * An event that waits for its decision.
@@ -120,7 +122,17 @@ final class ActiveTerm {
         this.clock = clock;
         this.stateChangeLog = new StateChangeLog(term);
         this.receivers = new Receivers(term, ports.link(), delays);
-        this.handovers = new HandoverPacer(term, ports.timers(), delays, receivers, this::add);
+        this.handovers = new HandoverPacer(
+                new ProposalWait.Context(
+                        term,
+                        ports,
+                        delays,
+                        new RecentEpochs(),
+                        this::image,
+                        () -> nextQuestion++,
+                        clock::handedOverUnconfirmed,
+                        this::add),
+                receivers);
         this.pacer = new PlanPacer(term, ports, delays, handovers, this::add);
         this.commits = new CommitQueue(term, ports.store(), ports.timers(), delays, this::announce);
     }
@@ -169,6 +181,7 @@ final class ActiveTerm {
                         .edit()
                         .raiseProducerIdFloor(producerIdFloor)
                         .setAvoided(avoided.current())
+                        .setAskedLeaders(askedLeaders(loadedImage))
                         .image(),
                 protocol);
         registrations.putAll(stored.image().brokers());
@@ -176,6 +189,13 @@ final class ActiveTerm {
         // Set the brokers now, so that the connections are made while the first decision is taken and written.
         setBrokers(first.loaded());
         waiting.addFirst(new Waiting(first, NO_REQUEST, ports.timers().nowMs()));
+    }
+
+    private Set<Integer> askedLeaders(ClusterImage now) {
+        return now.brokers().values().stream()
+                .filter(ports.link()::mayAskLeader)
+                .map(BrokerRegistration::id)
+                .collect(Collectors.toSet());
     }
 
     private void setBrokers(ClusterImage now) {
@@ -286,8 +306,14 @@ final class ActiveTerm {
             waitingRequests--;
         }
         clock.deciding(next.event(), ports.timers().nowMs() - next.sinceMs());
+        Set<Integer> asked = askedLeaders(image);
+        if (!asked.equals(image.askedLeaders())) {
+            // No decision follows from this change, so it needs no event.
+            image = image.edit().setAskedLeaders(asked).image();
+        }
         Decision decision = decide(next);
         image = decision.image();
+        handovers.decided(next.event(), decision);
         warnings.due(decision.followUps().warnings(), ports.timers().nowMs())
                 .forEach(warning -> LOG.warn("[{}] {}", term, warning));
         clock.decided(decision);
@@ -450,6 +476,10 @@ final class ActiveTerm {
 
     void caughtUp(LinkEvent.CaughtUp report) {
         receivers.caughtUp(report);
+    }
+
+    void leaderReported(LinkEvent.LeaderReported report) {
+        handovers.reported(report);
     }
 
     void movesRead(StoreEvent.MovesRead read) {

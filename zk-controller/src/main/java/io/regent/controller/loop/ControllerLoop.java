@@ -238,7 +238,7 @@ public final class ControllerLoop {
             case LinkEvent.StaleControllerEpoch refused ->
                 term.epochRefusedBy(refused.brokerId(), () -> after(0, this::epochRefused));
             case LinkEvent.CaughtUp report -> term.caughtUp(report);
-            case LinkEvent.LeaderReported report -> {}
+            case LinkEvent.LeaderReported report -> term.leaderReported(report);
             case LinkEvent.AllAcknowledged all -> clock.allAcknowledged();
         }
     }

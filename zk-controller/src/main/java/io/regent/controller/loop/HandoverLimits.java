@@ -31,6 +31,8 @@ record HandoverLimits(long responseMs, long stepsMs, long standbyMs) {
                 long timeoutMs = Math.clamp(election.request().timeoutMs(), 0, LONGEST_MS);
                 yield new HandoverLimits(timeoutMs * 9 / 10, Math.max(SHORTEST_MS, timeoutMs * 8 / 10), LONGEST_MS);
             }
+            // Later reassignments wait for this handover, so a broker that is late must not hold it up for long.
+            case Handover.Duty.REASSIGNMENT -> new HandoverLimits(SHORTEST_MS, SHORTEST_MS, SHORTEST_MS);
             default -> new HandoverLimits(LONGEST_MS, LONGEST_MS, LONGEST_MS);
         };
     }

@@ -5,17 +5,23 @@ import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Handover;
+import io.regent.controller.core.event.ProposedStep;
 import io.regent.controller.core.leadership.HandoverResponses;
+import io.regent.controller.core.leadership.Handovers;
+import io.regent.controller.port.LinkEvent;
 import io.regent.controller.port.Timers;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Handovers take turns. A turn first waits for the {@link Receivers}. If nothing remains, the handover then ends and
  * its requests get their responses. Otherwise one step joins the term's events, and the turn lasts until that step is
- * durable and announced. So at most one step is ever ahead of a failure.
+ * durable and announced. So at most one step is ever ahead of a failure. A step that replaces live leaders has a
+ * {@link ProposalWait} first, during which other events are decided as usual.
  *
  * <p>Nothing is stored. The next term finds marks, plans and the election znode in ZooKeeper, and brokers repeat their
  * requests. The broker that has received a client's ElectLeaders repeats that too.
@@ -46,6 +53,13 @@ final class HandoverPacer {
     private final Consumer<Event> events;
     private final Map<Handover.Cause, Job> open = new HashMap<>();
     private final Deque<Job> turns = new ArrayDeque<>();
+    private final ProposalWait.Context waits;
+
+    /** The reassignments that await the next handover of their kind. */
+    private final Set<PartitionId> arrived = new TreeSet<>();
+
+    /** The wait within the current turn. */
+    private Optional<ProposalWait> wait = Optional.empty();
 
     /** The handover whose turn it is; null between turns. */
     private Job current;
@@ -59,6 +73,8 @@ final class HandoverPacer {
         private final long sinceMs;
         private final HandoverLimits limits;
         private final List<Runnable> responses = new ArrayList<>();
+        private final Set<Integer> slow = new HashSet<>();
+        private final Set<PartitionId> unfit = new HashSet<>();
         private Handover rest;
         private int total;
 
@@ -71,14 +87,34 @@ final class HandoverPacer {
             this.sinceMs = sinceMs;
             this.limits = limits;
         }
+
+        void advanceTo(Handover remaining) {
+            if (!isReplaced) {
+                rest = remaining;
+            }
+        }
     }
 
-    HandoverPacer(Term term, Timers timers, Delays delays, Receivers receivers, Consumer<Event> events) {
-        this.term = term;
-        this.timers = timers;
-        this.delays = delays;
+    HandoverPacer(ProposalWait.Context waits, Receivers receivers) {
+        this.term = waits.term();
+        this.timers = waits.ports().timers();
+        this.delays = waits.delays();
+        this.events = waits.events();
+        this.waits = waits;
         this.receivers = receivers;
-        this.events = events;
+    }
+
+    /** The core has decided on this event. */
+    void decided(Event event, Decision decision) {
+        waits.epochs().note(decision, timers.nowMs());
+        if (event instanceof Event.ProposalsAnswered answered) {
+            answered.refused().forEach(proposal -> current.unfit.add(proposal.partition()));
+            wait.orElseThrow().decided(answered, decision);
+        }
+    }
+
+    void reported(LinkEvent.LeaderReported report) {
+        wait.ifPresent(present -> present.reported(report));
     }
 
     /**
@@ -89,9 +125,25 @@ final class HandoverPacer {
     void durable(Event event, Decision decision, Consumer<ControllerResponse> client) {
         image = decision.image();
         Optional<Handover> handover = decision.followUps().handover();
+        Optional<ProposedStep> proposed = decision.followUps().proposed();
+        waits.epochs().note(decision, timers.nowMs());
+        decision.followUps().arrived().forEach(arrived::add);
         if (event instanceof Event.HandoverStepDue step) {
-            stepTaken(step, handover.orElseThrow());
+            wait = proposed.map(waiting -> new ProposalWait(waits, handover.orElseThrow(), waiting, current.slow));
+            wait.ifPresentOrElse(ProposalWait::poll, () -> stepTaken(step, handover.orElseThrow()));
             return;
+        }
+        if (event instanceof Event.ProposalsAnswered answered) {
+            if (answered.isLast() && proposed.isEmpty()) {
+                wait = Optional.empty();
+                current.advanceTo(handover.orElseThrow());
+                turns.add(current);
+                endTurn();
+            }
+            return;
+        }
+        if (addArrived()) {
+            nextTurn();
         }
         if (handover.isPresent()) {
             Job job = add(handover.get());
@@ -108,24 +160,35 @@ final class HandoverPacer {
         return open.containsKey(cause);
     }
 
+    /** Adds a handover for the reassignments that have arrived, unless one is open. Returns whether it has. */
+    private boolean addArrived() {
+        if (arrived.isEmpty() || isOpen(Handover.Duty.REASSIGNMENT)) {
+            return false;
+        }
+        add(Handovers.ofReassignments(image, arrived));
+        arrived.clear();
+        return true;
+    }
+
     private Job add(Handover handover) {
         Job job = open.get(handover.cause());
         if (job == null) {
             job = new Job(HandoverLimits.of(handover.cause(), image), timers.nowMs());
             open.put(handover.cause(), job);
             turns.add(job);
-            if (handover.size() > 0) {
+            if (handover.size() > 0 && handover.cause() != Handover.Duty.REASSIGNMENT) {
                 LOG.info("[{}] handing over {} partitions in steps", term, handover.size());
             }
         }
         job.rest = handover;
+        job.unfit.clear();
         job.total = Math.max(job.total, handover.size());
         job.isReplaced = true;
         return job;
     }
 
     private void respondLater(Job job, ControllerResponse planned, Consumer<ControllerResponse> client) {
-        job.responses.add(() -> client.accept(HandoverResponses.of(planned, job.rest, image)));
+        job.responses.add(() -> client.accept(HandoverResponses.of(planned, job.rest, job.unfit, image)));
         // All requests of a job have the same limit, so their timers fire in the order of the list.
         delays.after(job.limits.responseMs(), () -> {
             if (!job.responses.isEmpty()) {
@@ -164,9 +227,7 @@ final class HandoverPacer {
 
     private void stepTaken(Event.HandoverStepDue step, Handover rest) {
         Job job = current;
-        if (!job.isReplaced) {
-            job.rest = rest;
-        }
+        job.advanceTo(rest);
         if (rest.size() < step.handover().size()) {
             turns.add(job);
         } else {
@@ -188,6 +249,7 @@ final class HandoverPacer {
 
     private void endTurn() {
         current = null;
+        addArrived();
         if (!turns.isEmpty()) {
             // The timer keeps a long series of turns that end at once from overflowing the stack.
             delays.after(0, this::nextTurn);

@@ -12,6 +12,7 @@ import io.regent.metadata.PlanStatus;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -51,6 +52,13 @@ final class PlanMonitor {
 
     /** The last removal of each broker from an ISR. */
     private final SortedMap<Integer, Shrink> shrinks = new TreeMap<>();
+
+    /** The partitions that keep their leaders at the end of the plan. */
+    private final Set<PartitionId> unfit = new HashSet<>();
+
+    void markUnfit(PartitionId partition) {
+        unfit.add(partition);
+    }
 
     void reported(int brokerId, BrokerDisks reported) {
         disks.put(brokerId, reported);
@@ -119,7 +127,7 @@ final class PlanMonitor {
                 .collect(Collectors.toSet());
         shrinks.values().removeIf(shrink -> nowMs - shrink.atMs() >= HOLD_MS);
         return new PlanReadings(
-                disks, Maps.transformValues(shrinks, Shrink::partition), stalled, bytesPerSecond(nowMs));
+                disks, Maps.transformValues(shrinks, Shrink::partition), stalled, unfit, bytesPerSecond(nowMs));
     }
 
     private long bytesPerSecond(long nowMs) {

@@ -76,6 +76,9 @@ final class PlanPacer {
     void durable(Event event, Decision decision) {
         image = decision.image();
         isStepPending &= !(event instanceof Event.PlanStepDue || event instanceof Event.ThrottlesLeftOver);
+        if (event instanceof Event.ProposalsAnswered answered && answered.rest().cause() == Handover.Duty.PLAN) {
+            answered.refused().forEach(proposal -> monitor.markUnfit(proposal.partition()));
+        }
         logPhase(decision);
         if (image.operations().openPlan().isPresent()) {
             monitor.decided(decision, ports.timers().nowMs());

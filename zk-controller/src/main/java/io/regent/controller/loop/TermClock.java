@@ -116,6 +116,10 @@ final class TermClock {
         }
     }
 
+    void handedOverUnconfirmed(int partitions) {
+        metrics.handedOverUnconfirmed(partitions);
+    }
+
     void announcing() {
         history.sightings().sent();
     }

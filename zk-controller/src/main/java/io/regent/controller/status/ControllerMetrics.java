@@ -63,6 +63,7 @@ public final class ControllerMetrics implements AutoCloseable {
 
     private volatile int state;
     private final AtomicInteger invalidDecisions = new AtomicInteger();
+    private final AtomicInteger unconfirmedHandovers = new AtomicInteger();
 
     public ControllerMetrics() {
         BUSY_TIMERS.forEach((number, name) -> busy.put(number, timer(name)));
@@ -85,6 +86,7 @@ public final class ControllerMetrics implements AutoCloseable {
         gauge("ControllerIsKafka", () -> isControllerKafka.getAsBoolean() ? 1 : 0);
         gauge("ControllerState", () -> state);
         gauge("InvalidDecisionCount", this::invalidDecisions);
+        gauge("UnconfirmedHandoverCount", unconfirmedHandovers::get);
         gauge("FitnessErrorCount", () -> (int) status.get().findings().stream()
                 .filter(finding -> finding.level() == Finding.Level.ERROR)
                 .count());
@@ -132,6 +134,11 @@ public final class ControllerMetrics implements AutoCloseable {
         invalidDecisions.incrementAndGet();
     }
 
+    /** Counts planned changes of leaders that go ahead without the report that the successor is ready. */
+    public void handedOverUnconfirmed(int partitions) {
+        unconfirmedHandovers.addAndGet(partitions);
+    }
+
     /** How many decisions were not carried out, since the start. */
     public int invalidDecisions() {
         return invalidDecisions.get();
@@ -176,6 +183,8 @@ public final class ControllerMetrics implements AutoCloseable {
             case Event.MarksObserved observed -> 7;
             case Event.HandoverDue due -> 7;
             case Event.HandoverStepDue due -> handoverState(due.handover().cause());
+            case Event.ProposalsAnswered answered ->
+                handoverState(answered.rest().cause());
             case Event.PreferredElectionsObserved ordered -> 7;
             case Event.IsrChangesObserved changes -> 9;
             case Event.LogDirEventsObserved failures -> 11;
@@ -211,6 +220,7 @@ public final class ControllerMetrics implements AutoCloseable {
         return switch (cause) {
             case Handover.Shutdown shutdown -> 8;
             case Handover.Duty.REBALANCE -> 6;
+            case Handover.Duty.REASSIGNMENT -> 5;
             default -> 7;
         };
     }

@@ -107,6 +107,7 @@ final class ScenarioPlan {
                 disks,
                 Maps.asMap(ids(words, "lagging"), id -> Words.partition(words.text("shrunk"))),
                 words.has("stalled") ? Set.of(Words.partition(words.text("stalled"))) : Set.of(),
+                words.has("unfit") ? Set.of(Words.partition(words.text("unfit"))) : Set.of(),
                 0);
     }
 

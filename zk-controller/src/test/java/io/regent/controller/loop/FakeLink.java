@@ -5,6 +5,7 @@ import io.regent.controller.core.decision.BrokerQuery;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.port.BrokerLink;
 import io.regent.controller.port.BrokerSurvey;
+import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.port.LinkEvent;
 import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.BrokerRegistration;
@@ -48,7 +49,22 @@ final class FakeLink implements BrokerLink {
     /** The brokers whose report is awaited, and whether each is asked about its standby. */
     final Map<Integer, Boolean> awaited = new HashMap<>();
 
+    record Asked(int brokerId, long id, HandoverQuestion question) {}
+
+    final List<Asked> asked = new ArrayList<>();
+    boolean asksLeaders;
+
     private Consumer<LinkEvent> listener;
+
+    @Override
+    public boolean mayAskLeader(BrokerRegistration broker) {
+        return asksLeaders;
+    }
+
+    @Override
+    public void askLeader(Term term, int brokerId, long questionId, HandoverQuestion question) {
+        asked.add(new Asked(brokerId, questionId, question));
+    }
 
     @Override
     public void start(Consumer<LinkEvent> newListener) {

@@ -3,62 +3,33 @@ package io.regent.controller.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
-import io.regent.controller.core.Controller;
-import io.regent.controller.core.GivenBrokers;
-import io.regent.controller.core.decision.ControllerSettings;
-import io.regent.controller.core.decision.Term;
-import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ErrorCode;
 import io.regent.controller.core.event.Event;
-import io.regent.controller.core.event.Outcome;
-import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.core.incident.IncidentTracker;
-import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.LinkEvent;
 import io.regent.controller.port.StoreEvent;
-import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerMarks;
-import io.regent.metadata.BrokerRegistration;
-import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Incident;
 import io.regent.metadata.IncidentEntry;
 import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
-import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.Replicas;
-import io.regent.metadata.TopicId;
-import io.regent.metadata.TopicImage;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Planned moves over time, with the real core. All partitions have the replicas 1, 2 and 3, and broker 2 leads them.
- */
-class HandoverTest extends LoopFixture {
-    private static final Term TERM = new Term(1, 7, 7);
-    private static final int STEP = ControllerSettings.DEFAULT_HANDOVER_STEP;
-    private static final String OFFSETS = "__consumer_offsets";
-
-    private int durableCommits;
-    private boolean areRegents;
-    private Set<Integer> behind = Set.of();
-    private Set<Integer> hung = Set.of();
-
+/** Planned moves over time. */
+class HandoverTest extends HandoverFixture {
     @Test
     void aShutdownMovesWholeTopicsStepByStepAndEndsWhenTheSuccessorsLead() {
         given(Map.of("a", STEP - 10, "b", 40, "c", 10));
@@ -296,100 +267,5 @@ class HandoverTest extends LoopFixture {
         brokersRespond();
         deliver(new StoreEvent.SessionExpired());
         assertThat(response.exceptionNow()).isInstanceOf(NotControllerException.class);
-    }
-
-    private void given(Map<String, Integer> partitionCounts) {
-        link.reportsCatchUps = true;
-        start(
-                1,
-                Candidacy.ORDINARY,
-                false,
-                term -> Core.of(new Controller(TestSettings.DEFAULTS, term, OptionalInt.empty()), Set::of));
-        List<TopicImage> topics = new ArrayList<>();
-        partitionCounts.forEach((name, count) -> {
-            Assignment[] assignments = new Assignment[count];
-            PartitionState[] states = new PartitionState[count];
-            Arrays.fill(assignments, Assignment.of(Replicas.of(1, 2, 3)));
-            Arrays.fill(states, new PartitionState(2, 0, Replicas.of(1, 2, 3), LeaderRecovery.RECOVERED, 6, 0));
-            topics.add(TopicImage.of(name, new TopicId(7, topics.size()), Map.of(), 0, assignments, states));
-        });
-        deliver(
-                new StoreEvent.SessionStarted(),
-                new StoreEvent.Elected(TERM),
-                new StoreEvent.Loaded(
-                        TERM,
-                        ClusterImage.of(brokers(), topics, Set.of()),
-                        new TreeMap<>(),
-                        List.of(),
-                        StoredHistory.NONE));
-        pass(0);
-    }
-
-    private List<BrokerRegistration> brokers() {
-        return IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> GivenBrokers.broker(id, 100 + id))
-                .map(broker -> areRegents ? broker.withTag(new RegistrationTag(1)) : broker)
-                .toList();
-    }
-
-    private CompletableFuture<ControllerResponse> stop(int brokerId) {
-        return submit(new ControllerRequests.Shutdown(brokerId, ControllerRequests.ANY_EPOCH));
-    }
-
-    private CompletableFuture<ControllerResponse> elect(int timeoutMs) {
-        return submit(new ControllerRequests.ElectLeaders(
-                ControllerRequests.ElectionType.PREFERRED, Optional.empty(), timeoutMs));
-    }
-
-    private CompletableFuture<ControllerResponse> submit(Event.Request request) {
-        CompletableFuture<ControllerResponse> response = loop.submit(request);
-        pass(0);
-        return response;
-    }
-
-    private static int remaining(CompletableFuture<ControllerResponse> response) {
-        return ((ControllerResponse.ShutdownProgress) response.resultNow())
-                .remaining()
-                .size();
-    }
-
-    private static List<ErrorCode> errors(CompletableFuture<ControllerResponse> response) {
-        return ((ControllerResponse.LeadersElected) response.resultNow())
-                .partitions().values().stream().map(Outcome::error).distinct().toList();
-    }
-
-    private long ledBy(int brokerId) {
-        return loop.status().image().topics().stream()
-                .flatMap(topic -> IntStream.range(0, topic.partitionCount()).mapToObj(topic::state))
-                .filter(state -> state.leader() == brokerId)
-                .count();
-    }
-
-    private void respondFor(long ms, long intervalMs) {
-        for (long passed = 0; passed < ms; passed += intervalMs) {
-            brokersRespond();
-            pass(intervalMs);
-        }
-    }
-
-    private void brokersRespond() {
-        link.awaited.forEach((id, checksStandby) -> {
-            if (!hung.contains(id)) {
-                link.deliver(new LinkEvent.CaughtUp(TERM.epoch(), id, checksStandby && behind.contains(id)));
-            }
-        });
-        link.awaited.clear();
-        pass(0);
-    }
-
-    private void pass(long ms) {
-        timers.pass(ms);
-        run();
-        while (durableCommits < store.commits.size()) {
-            deliver(new StoreEvent.Committed(
-                    TERM, store.commits.get(durableCommits++).ticket()));
-        }
-        timers.pass(0);
-        run();
     }
 }

@@ -26,6 +26,7 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanStatus;
+import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
@@ -78,6 +79,7 @@ class PlanPacerTest extends LoopFixture {
         deliver(
                 new StoreEvent.Elected(TERM),
                 new StoreEvent.Loaded(TERM, loaded, new TreeMap<>(), List.of(), StoredHistory.NONE));
+        deliver(new StoreEvent.Observed(new Event.ProtocolObserved(ProtocolLevel.NEWEST)));
         pass(1_000);
     }
 

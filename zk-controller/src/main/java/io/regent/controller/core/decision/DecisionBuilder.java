@@ -2,6 +2,7 @@ package io.regent.controller.core.decision;
 
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Handover;
+import io.regent.controller.core.event.ProposedStep;
 import io.regent.controller.core.event.ReadZnode;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
@@ -48,6 +49,8 @@ public final class DecisionBuilder {
 
     private Optional<Throttles> throttles = Optional.empty();
     private Optional<Handover> handover = Optional.empty();
+    private Optional<ProposedStep> proposed = Optional.empty();
+    private final PartitionSet.Builder arrived = PartitionSet.builder();
 
     /** Whether a wait has begun: for a second replica, or for responses. */
     private boolean needsTimeout;
@@ -198,6 +201,16 @@ public final class DecisionBuilder {
         handover = Optional.of(rest);
     }
 
+    /** Makes a step of the handover wait for its proposals. */
+    public void propose(ProposedStep step) {
+        proposed = Optional.of(step);
+    }
+
+    /** Leaves the end of a reassignment to a handover. */
+    public void markArrived(PartitionId partition) {
+        arrived.add(partition);
+    }
+
     /** Deletes the znode of an admin request or notification that has been handled. */
     public void deleteZnode(ReadZnode znode) {
         consumed.add(znode);
@@ -262,7 +275,9 @@ public final class DecisionBuilder {
                 throttles,
                 consumed,
                 warnings,
-                handover);
+                handover,
+                proposed,
+                arrived.build());
         return new Decision(editor.delta(), changes, response, beginsTerm, notices);
     }
 }

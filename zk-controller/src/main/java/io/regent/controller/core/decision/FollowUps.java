@@ -2,6 +2,7 @@ package io.regent.controller.core.decision;
 
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Handover;
+import io.regent.controller.core.event.ProposedStep;
 import io.regent.controller.core.event.ReadZnode;
 import io.regent.metadata.PartitionSet;
 import java.util.Collections;
@@ -27,6 +28,8 @@ import java.util.TreeSet;
  * @param znodesToDelete admin requests and notifications that are handled: they are deleted when all else is written
  * @param warnings for the log, such as a request for a partition that does not exist
  * @param handover what remains of the handover that this step has begun or continued, even if that is nothing
+ * @param proposed the step of that handover that waits for its proposals
+ * @param arrived the reassignments that a handover must complete, because they remove the leader
  */
 public record FollowUps(
         PartitionSet statesToAnnounce,
@@ -37,7 +40,9 @@ public record FollowUps(
         Optional<Throttles> throttles,
         List<ReadZnode> znodesToDelete,
         List<String> warnings,
-        Optional<Handover> handover) {
+        Optional<Handover> handover,
+        Optional<ProposedStep> proposed,
+        PartitionSet arrived) {
 
     public FollowUps {
         brokersToQuery = Collections.unmodifiableSortedSet(new TreeSet<>(brokersToQuery));

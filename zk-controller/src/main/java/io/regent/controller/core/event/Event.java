@@ -301,6 +301,17 @@ public sealed interface Event {
     record HandoverStepDue(Handover handover, int overdue, Set<Integer> unready, Set<Integer> late) implements Event {}
 
     /**
+     * Some proposals of a handover's step need not wait any longer.
+     *
+     * @param rest what remains of the handover after the step
+     * @param cleared what may change now, unless the image calls for another successor by now
+     * @param refused the proposals whose leaders have called the successor unfit
+     * @param isLast whether the step has no other open proposal
+     */
+    record ProposalsAnswered(Handover rest, ProposedStep cleared, List<Proposal> refused, boolean isLast)
+            implements Event {}
+
+    /**
      * It is time for the next step of a plan. The previous step is durable, and brokers have had time to learn its
      * throttles.
      *

@@ -15,7 +15,12 @@ import java.util.Set;
  */
 public record Handover(Cause cause, Set<Integer> brokers, List<PartitionId> coordinators, List<PartitionId> others) {
     /** Why roles change. A handover replaces an unfinished one with an equal cause. */
-    public sealed interface Cause {}
+    public sealed interface Cause {
+        /** Whether only the preferred replica may lead, so that the change is dropped if it cannot. */
+        default boolean electsPreferred() {
+            return !(this instanceof Shutdown) && this != Duty.MAINTENANCE && this != Duty.REASSIGNMENT;
+        }
+    }
 
     /** This registration of a broker gives up its leaders and leaves its ISRs. */
     public record Shutdown(int brokerId, long brokerEpoch) implements Cause {}
@@ -30,7 +35,9 @@ public record Handover(Cause cause, Set<Integer> brokers, List<PartitionId> coor
     public enum Duty implements Cause {
         MAINTENANCE,
         REBALANCE,
-        PLAN
+        PLAN,
+        /** The target replicas are in sync, and the leader is not among them. */
+        REASSIGNMENT
     }
 
     public int size() {

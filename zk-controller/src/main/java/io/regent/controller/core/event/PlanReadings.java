@@ -16,18 +16,21 @@ import java.util.TreeMap;
  * @param disks the last report of each broker that has responded, on the moves in progress
  * @param lagging the brokers that a leader has recently removed from an ISR, each with the last such partition
  * @param stalled the partitions whose new replicas have not gained on their leader for a while
+ * @param unfit the partitions whose leaders have called the preferred replica unfit
  * @param bytesPerSecond what all moves together have copied recently
  */
 public record PlanReadings(
         Map<Integer, BrokerDisks> disks,
         SortedMap<Integer, PartitionId> lagging,
         Set<PartitionId> stalled,
+        Set<PartitionId> unfit,
         long bytesPerSecond) {
 
     public PlanReadings {
         disks = Map.copyOf(disks);
         lagging = Collections.unmodifiableSortedMap(new TreeMap<>(lagging));
         stalled = Set.copyOf(stalled);
+        unfit = Set.copyOf(unfit);
     }
 
     /** The size of a broker's log; empty if it has not reported one. */

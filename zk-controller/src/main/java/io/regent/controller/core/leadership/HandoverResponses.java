@@ -7,6 +7,7 @@ import io.regent.controller.core.event.Outcome;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,9 +20,11 @@ public final class HandoverResponses {
      *
      * @param planned the response of the decision that began the handover
      * @param rest what has not moved yet
+     * @param unfit the partitions whose leaders have called the successor unfit
      * @param now the image of the last durable decision
      */
-    public static ControllerResponse of(ControllerResponse planned, Handover rest, ClusterImage now) {
+    public static ControllerResponse of(
+            ControllerResponse planned, Handover rest, Set<PartitionId> unfit, ClusterImage now) {
         PartitionSet pending = rest.partitions();
         if (rest.cause() instanceof Handover.Shutdown stop) {
             return new ControllerResponse.ShutdownProgress(
@@ -30,14 +33,22 @@ public final class HandoverResponses {
         }
         SortedMap<PartitionId, Outcome> results =
                 new TreeMap<>(((ControllerResponse.LeadersElected) planned).partitions());
-        results.replaceAll((partition, outcome) -> outcome.isOk() ? ofElection(partition, pending, now) : outcome);
+        results.replaceAll(
+                (partition, outcome) -> outcome.isOk() ? ofElection(partition, pending, unfit, now) : outcome);
         return new ControllerResponse.LeadersElected(results);
     }
 
-    private static Outcome ofElection(PartitionId partition, PartitionSet pending, ClusterImage now) {
+    private static Outcome ofElection(
+            PartitionId partition, PartitionSet pending, Set<PartitionId> unfit, ClusterImage now) {
         Outcome again = Elections.checkPreferred(now, partition);
         if (!again.isOk()) {
             return again.error() == ErrorCode.ELECTION_NOT_NEEDED ? Outcome.OK : again;
+        }
+        if (unfit.contains(partition)) {
+            return Outcome.refused(
+                    ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
+                    "The preferred replica " + now.assignment(partition).preferredLeader()
+                            + " is short of disk space.");
         }
         return pending.contains(partition)
                 ? Outcome.refused(

@@ -4,18 +4,19 @@ import io.regent.controller.core.decision.Commits;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.DecisionBuilder;
-import io.regent.controller.core.decision.ElectedLeader;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Handover;
-import io.regent.metadata.Assignment;
+import io.regent.controller.core.event.Proposal;
+import io.regent.controller.core.event.ProposedStep;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Divides planned changes of roles into steps. A partition accepts no writes until its replicas have taken up the whole
@@ -24,7 +25,8 @@ import java.util.TreeSet;
  */
 public record Handovers(ControllerSettings settings, Term term) {
     /**
-     * Begins a handover. It is decided at once if it fits into one step and depends on no standby.
+     * Begins a handover. It is decided at once if it fits into one step and depends on neither a standby nor a
+     * proposal.
      *
      * @param partitions the partitions whose roles can change now, topic by topic
      */
@@ -42,16 +44,39 @@ public record Handovers(ControllerSettings settings, Term term) {
             brokers.addAll(builder.image().brokers().keySet());
         }
         Handover handover = new Handover(cause, brokers, List.copyOf(coordinators), List.copyOf(others));
-        if (coordinators.isEmpty() && others.size() <= settings.handoverStep()) {
+        if (coordinators.isEmpty()
+                && others.size() <= settings.handoverStep()
+                && stepOf(new PlannedChanges(builder, settings, cause), others, Set.of())
+                        .proposals()
+                        .isEmpty()) {
             advance(builder, settings, new Event.HandoverStepDue(handover, 0, Set.of(), Set.of()));
         } else {
             builder.continueHandover(handover);
         }
     }
 
+    /**
+     * Returns the handover that completes these reassignments. It waits for no standby, since no caller would wait with
+     * it.
+     */
+    public static Handover ofReassignments(ClusterImage now, Collection<PartitionId> arrived) {
+        Set<Integer> brokers = new TreeSet<>();
+        arrived.forEach(partition -> brokers.addAll(now.state(partition).isr().toList()));
+        return new Handover(Handover.Duty.REASSIGNMENT, brokers, List.of(), List.copyOf(arrived));
+    }
+
     public Decision step(ClusterImage now, Event.HandoverStepDue due) {
+        return resume(now, due.handover().cause(), builder -> advance(builder, settings, due));
+    }
+
+    /** Makes the changes whose proposals still hold, and proposes other successors where that is necessary. */
+    public Decision answered(ClusterImage now, Event.ProposalsAnswered event) {
+        return resume(now, event.rest().cause(), builder -> conclude(builder, event));
+    }
+
+    private Decision resume(ClusterImage now, Handover.Cause cause, Consumer<DecisionBuilder> work) {
         DecisionBuilder builder = new DecisionBuilder(now, term);
-        if (due.handover().cause() instanceof Handover.Shutdown stop) {
+        if (cause instanceof Handover.Shutdown stop) {
             if (!now.isLive(stop.brokerId(), stop.brokerEpoch())) {
                 builder.continueHandover(new Handover(stop, Set.of(), List.of(), List.of()));
                 return builder.build();
@@ -59,8 +84,40 @@ public record Handovers(ControllerSettings settings, Term term) {
             // Only a step that names the stopping broker sends it StopReplica.
             builder.edit().beginShutdown(stop.brokerId());
         }
-        advance(builder, settings, due);
+        work.accept(builder);
         return builder.build();
+    }
+
+    private void conclude(DecisionBuilder builder, Event.ProposalsAnswered event) {
+        Handover.Cause cause = event.rest().cause();
+        PlannedChanges changes = new PlannedChanges(builder, settings, cause);
+        Set<Integer> unready = event.cleared().unready();
+        List<Proposal> further = new ArrayList<>();
+        for (Proposal cleared : event.cleared().proposals()) {
+            changes.propose(cleared.partition(), unready, cleared.unfit())
+                    .filter(needed -> !needed.equals(cleared))
+                    .ifPresentOrElse(further::add, () -> changes.make(cleared.partition(), unready, cleared.unfit()));
+        }
+        for (Proposal refused : event.refused()) {
+            if (cause.electsPreferred()) {
+                builder.warnOfPartition("skipping the preferred leader election of " + refused.partition() + ": broker "
+                        + refused.successor() + " is short of disk space");
+            } else {
+                Set<Integer> unfit = PlannedChanges.union(refused.unfit(), Set.of(refused.successor()));
+                changes.propose(refused.partition(), unready, unfit)
+                        .ifPresentOrElse(further::add, () -> changes.make(refused.partition(), unready, unfit));
+            }
+        }
+        for (PartitionId other : event.cleared().others()) {
+            changes.propose(other, unready, Set.of())
+                    .ifPresentOrElse(further::add, () -> changes.make(other, unready, Set.of()));
+        }
+        builder.continueHandover(event.rest());
+        if (!further.isEmpty()) {
+            builder.propose(new ProposedStep(further, List.of(), unready));
+        } else if (event.isLast()) {
+            endStep(builder, event.rest());
+        }
     }
 
     /**
@@ -70,18 +127,18 @@ public record Handovers(ControllerSettings settings, Term term) {
     private static void advance(DecisionBuilder builder, ControllerSettings settings, Event.HandoverStepDue due) {
         Handover handover = due.handover();
         int limit = Math.max(settings.handoverStep(), due.overdue());
-        ClusterImage now = builder.image();
         Handover.Cause cause = handover.cause();
+        PlannedChanges changes = new PlannedChanges(builder, settings, cause);
         List<PartitionId> movable = handover.coordinators().stream()
-                .filter(partition -> !needsOneOf(builder, now, cause, partition, due.unready()))
+                .filter(partition -> !changes.needsOneOf(partition, due.unready()))
                 .toList();
         List<PartitionId> next = firstTopics(handover.others(), limit);
-        boolean waits = due.overdue() == 0
-                && next.stream().anyMatch(partition -> needsOneOf(builder, now, cause, partition, due.late()));
+        boolean waits =
+                due.overdue() == 0 && next.stream().anyMatch(partition -> changes.needsOneOf(partition, due.late()));
         List<PartitionId> others = waits ? List.of() : next;
         List<PartitionId> coordinators = others.isEmpty() ? firstTopics(movable, limit) : List.of();
-        coordinators.forEach(partition -> move(builder, now, cause, partition, due.unready()));
-        others.forEach(partition -> move(builder, now, cause, partition, due.late()));
+        ProposedStep step =
+                others.isEmpty() ? stepOf(changes, coordinators, due.unready()) : stepOf(changes, others, due.late());
 
         Set<PartitionId> moved = Set.copyOf(coordinators);
         Handover rest = new Handover(
@@ -92,24 +149,27 @@ public record Handovers(ControllerSettings settings, Term term) {
                         .toList(),
                 handover.others().subList(others.size(), handover.others().size()));
         builder.continueHandover(rest);
-        if (rest.size() == 0 && cause instanceof Handover.ElectionZnode requested) {
-            builder.deleteZnode(requested.znode());
+        if (step.proposals().isEmpty()) {
+            step.others().forEach(partition -> changes.make(partition, step.unready(), Set.of()));
+            endStep(builder, rest);
+        } else {
+            builder.propose(step);
         }
     }
 
-    /** Whether only one of these brokers could take over the partition. */
-    private static boolean needsOneOf(
-            DecisionBuilder builder,
-            ClusterImage now,
-            Handover.Cause cause,
-            PartitionId partition,
-            Set<Integer> brokers) {
-        return !brokers.isEmpty()
-                && election(builder, now, cause, partition, brokers)
-                        .map(ElectedLeader::leader)
-                        .filter(leader -> brokers.contains(leader)
-                                && leader != now.state(partition).leader())
-                        .isPresent();
+    private static ProposedStep stepOf(PlannedChanges changes, List<PartitionId> partitions, Set<Integer> unready) {
+        List<Proposal> proposals = new ArrayList<>();
+        List<PartitionId> others = new ArrayList<>();
+        for (PartitionId partition : partitions) {
+            changes.propose(partition, unready, Set.of()).ifPresentOrElse(proposals::add, () -> others.add(partition));
+        }
+        return new ProposedStep(proposals, others, unready);
+    }
+
+    private static void endStep(DecisionBuilder builder, Handover rest) {
+        if (rest.size() == 0 && rest.cause() instanceof Handover.ElectionZnode requested) {
+            builder.deleteZnode(requested.znode());
+        }
     }
 
     /** Returns as many whole topics as the limit allows, or a part of the first topic if that alone exceeds it. */
@@ -123,43 +183,5 @@ public record Handovers(ControllerSettings settings, Term term) {
             end--;
         }
         return partitions.subList(0, end == 0 ? limit : end);
-    }
-
-    private static void move(
-            DecisionBuilder builder,
-            ClusterImage now,
-            Handover.Cause cause,
-            PartitionId partition,
-            Set<Integer> unready) {
-        election(builder, now, cause, partition, unready).ifPresent(result -> builder.elect(partition, result));
-        if (cause instanceof Handover.Shutdown stop
-                && now.state(partition).exists()
-                && !now.state(partition).isr().contains(stop.brokerId())) {
-            // The broker has left this ISR since its request. It still needs its StopReplica, or it would try to
-            // rejoin.
-            builder.touch(partition);
-        }
-    }
-
-    /** Returns the change that is still needed and possible. It names an unready leader only if there is no other. */
-    private static Optional<ElectedLeader> election(
-            DecisionBuilder builder,
-            ClusterImage now,
-            Handover.Cause cause,
-            PartitionId partition,
-            Set<Integer> unready) {
-        Assignment assignment = now.assignment(partition);
-        if (!assignment.exists() || now.isBeingDeleted(partition.topic())) {
-            return Optional.empty();
-        }
-        return switch (cause) {
-            case Handover.Shutdown stop ->
-                ControlledShutdown.withoutBroker(builder, now, stop.brokerId(), partition, unready);
-            case Handover.Duty.MAINTENANCE -> Maintenance.successor(now, partition, unready);
-            default ->
-                Elections.preferred(now, partition, assignment)
-                        .filter(result ->
-                                result.leader() != now.state(partition).leader());
-        };
     }
 }

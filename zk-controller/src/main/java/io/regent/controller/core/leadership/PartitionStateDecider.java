@@ -2,6 +2,7 @@ package io.regent.controller.core.leadership;
 
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.DecisionBuilder;
+import io.regent.controller.core.decision.ElectedLeader;
 import io.regent.controller.core.decision.Reason;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
@@ -12,6 +13,7 @@ import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -119,9 +121,45 @@ public final class PartitionStateDecider {
     /** Completes a partition's reassignment if all target replicas are in sync. */
     public void progress(PartitionId partition) {
         Assignment assignment = builder.assignment(partition);
-        if (assignment.isReassigning() && isComplete(partition, assignment)) {
+        if (assignment.isReassigning() && endsNow(partition, assignment)) {
             reassign(partition, assignment);
         }
+    }
+
+    /** Whether a reassignment ends in this step. One that must first wait for its leader is left to a handover. */
+    private boolean endsNow(PartitionId partition, Assignment assignment) {
+        if (!isComplete(partition, assignment)) {
+            return false;
+        }
+        PartitionState state = builder.state(partition);
+        boolean waits = assignment.removing().contains(state.leader()) && PlannedChanges.needsProposal(image, state);
+        if (waits) {
+            builder.markArrived(partition);
+        }
+        return !waits;
+    }
+
+    /**
+     * Returns the state with which a reassignment can end now. A broker that is passed over leads only if no other can.
+     */
+    Optional<ElectedLeader> completion(PartitionId partition, Set<Integer> passedOver) {
+        Assignment assignment = builder.assignment(partition);
+        if (!assignment.isReassigning() || !isComplete(partition, assignment)) {
+            return Optional.empty();
+        }
+        Replicas order = leaderOrder(
+                assignment.target().filter(id -> !passedOver.contains(id)).union(assignment.target()));
+        return LeaderElection.reassigned(order, builder.state(partition), mayLead(partition), Reason.REASSIGNED);
+    }
+
+    /** Ends a reassignment with the leader of its {@link #completion}. */
+    void complete(PartitionId partition, int leader) {
+        Assignment wanted = builder.assignment(partition);
+        assign(
+                partition,
+                wanted,
+                Assignment.of(wanted.target()),
+                Replicas.of(leader).union(wanted.target()));
     }
 
     /**
@@ -129,7 +167,11 @@ public final class PartitionStateDecider {
      * epoch rises, so that its replicas accept the LeaderAndIsr. Not for topics that are being deleted.
      */
     public void reassign(PartitionId partition, Assignment wanted) {
-        Assignment ended = isComplete(partition, wanted) ? Assignment.of(wanted.target()) : wanted;
+        Assignment ended = endsNow(partition, wanted) ? Assignment.of(wanted.target()) : wanted;
+        assign(partition, wanted, ended, leaderOrder(ended.replicas()));
+    }
+
+    private void assign(PartitionId partition, Assignment wanted, Assignment ended, Replicas leaderOrder) {
         if (wanted.onlyRemoves() && !ended.isReassigning()) {
             dropFormerOrder(partition);
         }
@@ -138,7 +180,6 @@ public final class PartitionStateDecider {
             builder.edit().setAssignment(partition, next);
         }
         PartitionState state = builder.state(partition);
-        Replicas replicas = next.replicas();
         if (state.isUnreadable()) {
             return;
         }
@@ -147,7 +188,7 @@ public final class PartitionStateDecider {
             return;
         }
         Reason reason = next.isReassigning() ? Reason.REASSIGNING : Reason.REASSIGNED;
-        LeaderElection.reassigned(leaderOrder(replicas), state, mayLead(partition), reason)
+        LeaderElection.reassigned(leaderOrder, state, mayLead(partition), reason)
                 .ifPresent(result -> builder.elect(partition, result));
         decideLeaderAndIsr(partition);
     }

@@ -365,6 +365,7 @@ final class PlanStep {
                         now.state(move.partition()).leader() != move.to().get(0)
                                 && MoveState.of(move, now) instanceof MoveState.Done)
                 .map(Move::partition)
+                .filter(partition -> !readings.unfit().contains(partition))
                 .filter(partition -> Elections.preferred(now, partition, now.assignment(partition))
                         .isPresent())
                 .sorted()

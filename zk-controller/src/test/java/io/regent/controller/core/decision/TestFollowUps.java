@@ -19,7 +19,9 @@ public final class TestFollowUps {
             Optional.empty(),
             List.of(),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            PartitionSet.EMPTY);
 
     private TestFollowUps() {}
 }

@@ -1,0 +1,260 @@
+package io.regent.controller.loop;
+
+import io.regent.controller.core.decision.Decision;
+import io.regent.controller.core.decision.Term;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.core.event.Handover;
+import io.regent.controller.core.event.Proposal;
+import io.regent.controller.core.event.ProposedStep;
+import io.regent.controller.port.HandoverQuestion;
+import io.regent.controller.port.HandoverQuestion.Readiness;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.LoopPorts;
+import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits until the proposals of one step of a handover may be carried out. Used by the loop only.
+ *
+ * <p>A proposal is open until its leader reports the successor as ready or unfit, its epoch has passed, or
+ * {@link #TIMEOUT_MS} is over. It then goes back to the core in an {@link Event.ProposalsAnswered}. The core makes the
+ * change, drops it, or proposes another one, which is open in turn. The step ends with the event that leaves nothing
+ * open.
+ *
+ * <p>The leader holds writes back from the first question until it learns of the next epoch. So an answered proposal
+ * waits neither for other proposals nor for earlier commits, and one that the core drops is withdrawn. Only one event
+ * awaits its decision at a time, and each leader has one question at a time.
+ */
+final class ProposalWait {
+    private static final Logger LOG = LoggerFactory.getLogger(ProposalWait.class);
+
+    /** How long a leader is asked before the change goes ahead without its report. */
+    static final long TIMEOUT_MS = 1_000;
+
+    static final long POLL_MS = 2;
+
+    /** How long an answered proposal waits for others, so that a healthy step usually takes one commit. */
+    static final long GATHER_MS = 4;
+
+    /** The limit of a whole step, in case new epochs keep outdating its proposals. */
+    private static final long MAX_STEP_MS = RecentEpochs.SETTLE_MS + 2 * TIMEOUT_MS;
+
+    /**
+     * What all waits of a term share.
+     *
+     * @param unconfirmed counts the changes that go ahead without a report
+     */
+    record Context(
+            Term term,
+            LoopPorts ports,
+            Delays delays,
+            RecentEpochs epochs,
+            Supplier<ClusterImage> image,
+            LongSupplier questionIds,
+            IntConsumer unconfirmed,
+            Consumer<Event> events) {}
+
+    private record Question(long id, List<Proposal> proposals) {}
+
+    private final Context context;
+    private final Handover rest;
+    private final Set<Integer> unready;
+    private final Set<Integer> slow;
+    private final long startMs;
+
+    /** The time from which the leader of each open proposal is asked. */
+    private final Map<Proposal, Long> open = new LinkedHashMap<>();
+
+    private final Map<Integer, Question> questions = new HashMap<>();
+    private final Map<Integer, Long> lastReportMs = new HashMap<>();
+    private final List<Proposal> cleared = new ArrayList<>();
+    private final List<Proposal> refused = new ArrayList<>();
+    private List<PartitionId> others;
+    private long firstAnswerMs;
+    private boolean awaitsDecision;
+    private boolean isPollPending;
+
+    /**
+     * Creates the wait for a step.
+     *
+     * @param rest what remains of the handover after this step
+     * @param slow the brokers for which this handover has waited in vain, and does not wait again; this wait adds to
+     *     them
+     */
+    ProposalWait(Context context, Handover rest, ProposedStep step, Set<Integer> slow) {
+        this.context = context;
+        this.rest = rest;
+        this.unready = step.unready();
+        this.others = step.others();
+        this.slow = slow;
+        this.startMs = nowMs();
+        step.proposals().forEach(this::add);
+    }
+
+    private void add(Proposal proposal) {
+        open.put(
+                proposal,
+                nowMs()
+                        + context.epochs()
+                                .remainingMs(
+                                        proposal.partition(), context.image().get(), nowMs()));
+    }
+
+    /** Asks the leaders of all open proposals, and repeats that until none is open. */
+    void poll() {
+        ClusterImage image = context.image().get();
+        long nowMs = nowMs();
+        boolean isOverdue = nowMs - startMs >= MAX_STEP_MS;
+        long nextPollMs = HandoverPacer.RECHECK_MS;
+        Map<Integer, List<Proposal>> byLeader = new TreeMap<>();
+        List<Proposal> unconfirmed = new ArrayList<>();
+        for (Proposal proposal : List.copyOf(open.keySet())) {
+            long askedMs = nowMs - open.get(proposal);
+            if (!proposal.isCurrentIn(image)
+                    || (askedMs >= 0 && !image.askedLeaders().contains(proposal.leader()))) {
+                answer(proposal, cleared);
+            } else if (isOverdue || askedMs >= TIMEOUT_MS || (askedMs >= 0 && involvesSlowBroker(proposal))) {
+                unconfirmed.add(proposal);
+            } else if (askedMs >= 0) {
+                byLeader.computeIfAbsent(proposal.leader(), leader -> new ArrayList<>())
+                        .add(proposal);
+                nextPollMs = POLL_MS;
+            }
+        }
+        goAhead(unconfirmed);
+        byLeader.forEach(this::ask);
+        passOnAnswers();
+        if (!open.isEmpty() && !isPollPending) {
+            isPollPending = true;
+            context.delays().after(hasAnswers() ? POLL_MS : nextPollMs, () -> {
+                isPollPending = false;
+                poll();
+            });
+        }
+    }
+
+    private boolean involvesSlowBroker(Proposal proposal) {
+        return slow.contains(proposal.leader()) || slow.contains(proposal.successor());
+    }
+
+    private void goAhead(List<Proposal> unconfirmed) {
+        for (Proposal proposal : unconfirmed) {
+            if (!involvesSlowBroker(proposal)) {
+                Long reportMs = lastReportMs.get(proposal.leader());
+                boolean leaderResponds = reportMs != null && nowMs() - reportMs < TIMEOUT_MS / 2;
+                int broker = leaderResponds ? proposal.successor() : proposal.leader();
+                slow.add(broker);
+                LOG.warn(
+                        "[{}] broker {} has not reported in time that broker {} has all records of {}. This handover goes ahead"
+                                + " without waiting for broker {}, and may lose records that were written with acks=1",
+                        context.term(),
+                        proposal.leader(),
+                        proposal.successor(),
+                        proposal.partition(),
+                        broker);
+            }
+            answer(proposal, cleared);
+        }
+        context.unconfirmed().accept(unconfirmed.size());
+    }
+
+    private void ask(int leader, List<Proposal> proposals) {
+        if (questions.containsKey(leader)) {
+            return;
+        }
+        SortedMap<PartitionId, HandoverQuestion.Successor> successors = new TreeMap<>();
+        for (Proposal each : proposals) {
+            successors.put(
+                    each.partition(),
+                    new HandoverQuestion.Successor(each.leaderEpoch(), each.successor(), each.isLastChoice()));
+        }
+        questions.put(leader, new Question(send(leader, new HandoverQuestion(successors, new TreeMap<>())), proposals));
+    }
+
+    private long send(int leader, HandoverQuestion question) {
+        long id = context.questionIds().getAsLong();
+        context.ports().link().askLeader(context.term(), leader, id, question);
+        return id;
+    }
+
+    void reported(LinkEvent.LeaderReported report) {
+        Question question = questions.get(report.brokerId());
+        if (question == null || question.id() != report.questionId()) {
+            return;
+        }
+        questions.remove(report.brokerId());
+        if (!report.partitions().isEmpty()) {
+            lastReportMs.put(report.brokerId(), nowMs());
+        }
+        for (Proposal proposal : question.proposals()) {
+            Readiness readiness = report.partitions().getOrDefault(proposal.partition(), Readiness.BEHIND);
+            if (readiness != Readiness.BEHIND && open.containsKey(proposal)) {
+                answer(proposal, readiness == Readiness.UNFIT && !proposal.isLastChoice() ? refused : cleared);
+            }
+        }
+        passOnAnswers();
+    }
+
+    private void answer(Proposal proposal, List<Proposal> answers) {
+        if (!hasAnswers()) {
+            firstAnswerMs = nowMs();
+        }
+        open.remove(proposal);
+        answers.add(proposal);
+    }
+
+    private boolean hasAnswers() {
+        return !cleared.isEmpty() || !refused.isEmpty();
+    }
+
+    private void passOnAnswers() {
+        boolean isLast = open.isEmpty();
+        if (awaitsDecision || !hasAnswers() || (!isLast && nowMs() - firstAnswerMs < GATHER_MS)) {
+            return;
+        }
+        awaitsDecision = true;
+        ProposedStep step = new ProposedStep(List.copyOf(cleared), isLast ? others : List.of(), unready);
+        context.events().accept(new Event.ProposalsAnswered(rest, step, List.copyOf(refused), isLast));
+        others = isLast ? List.of() : others;
+        cleared.clear();
+        refused.clear();
+    }
+
+    /** Takes the core's decision on this wait's event, before that decision is durable. */
+    void decided(Event.ProposalsAnswered event, Decision decision) {
+        awaitsDecision = false;
+        List<Proposal> further =
+                decision.followUps().proposed().map(ProposedStep::proposals).orElse(List.of());
+        further.forEach(this::add);
+        Set<PartitionId> continued = further.stream().map(Proposal::partition).collect(Collectors.toSet());
+        Map<Integer, SortedMap<PartitionId, Integer>> withdrawn = new TreeMap<>();
+        Stream.concat(event.cleared().proposals().stream(), event.refused().stream())
+                .filter(each -> each.isCurrentIn(decision.image()) && !continued.contains(each.partition()))
+                .filter(each -> decision.image().askedLeaders().contains(each.leader()))
+                .forEach(each -> withdrawn
+                        .computeIfAbsent(each.leader(), leader -> new TreeMap<>())
+                        .put(each.partition(), each.leaderEpoch()));
+        withdrawn.forEach((leader, partitions) -> send(leader, new HandoverQuestion(new TreeMap<>(), partitions)));
+        poll();
+    }
+
+    private long nowMs() {
+        return context.ports().timers().nowMs();
+    }
+}

@@ -1,0 +1,271 @@
+package io.regent.controller.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Maps;
+import io.regent.controller.core.event.ControllerRequests;
+import io.regent.controller.core.event.ErrorCode;
+import io.regent.controller.core.event.Event;
+import io.regent.controller.port.HandoverQuestion.Readiness;
+import io.regent.controller.port.HandoverQuestion.Successor;
+import io.regent.controller.port.LinkEvent;
+import io.regent.controller.port.StoreEvent;
+import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.PartitionId;
+import io.regent.metadata.ProtocolLevel;
+import io.regent.metadata.Replicas;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The controller asks a leader before it replaces it. */
+class ProposalWaitTest extends HandoverFixture {
+    private static final PartitionId FIRST = new PartitionId("a", 0);
+
+    private BiFunction<PartitionId, Successor, Readiness> leader = (partition, successor) -> Readiness.BEHIND;
+    private int answered;
+
+    enum Change {
+        STOP,
+        MAINTENANCE,
+        ELECTION,
+        REASSIGNMENT
+    }
+
+    @BeforeEach
+    void askLeaders() {
+        areRegents = true;
+        link.asksLeaders = true;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaderIsReplacedAsSoonAsItReportsItsSuccessorReady(Change change) {
+        given(Map.of("a", 1));
+        begin(change);
+        leadersRespondFor(500);
+        assertThat(ledBy(2)).isOne();
+
+        leader = (partition, successor) -> successor.brokerId() == 1 ? Readiness.READY : Readiness.BEHIND;
+        leadersRespondFor(2 * ProposalWait.POLL_MS);
+
+        assertThat(ledBy(1)).isOne();
+        assertThat(loop.status().image().assignment(FIRST).isReassigning()).isFalse();
+        assertThat(withdrawn()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaderThatCannotBeAskedIsReplacedAtOnce(Change change) {
+        link.asksLeaders = false;
+        given(Map.of("a", 1));
+
+        begin(change);
+
+        assertThat(ledBy(1)).isOne();
+        assertThat(link.asked).isEmpty();
+    }
+
+    @Test
+    void changesThatKeepTheLeaderAskNobody() {
+        given(Map.of("a", 1));
+
+        reassign(Optional.of(Replicas.of(3, 2)));
+        var unused = stop(3);
+
+        assertThat(loop.status().image().state(FIRST).isr()).isEqualTo(Replicas.of(2));
+        assertThat(link.asked).isEmpty();
+    }
+
+    @Test
+    void aReadyPartitionWaitsNeitherForOthersNorForTheirCommits() {
+        given(Map.of("a", 2));
+        int commits = store.commits.size();
+        isZooKeeperStalled = true;
+        leader = (partition, successor) -> partition.equals(FIRST) ? Readiness.READY : Readiness.BEHIND;
+        var response = elect(60_000);
+        leadersRespondFor(10);
+        assertThat(store.commits).hasSize(commits + 1);
+
+        leader = (partition, successor) -> Readiness.READY;
+        leadersRespondFor(10);
+        assertThat(store.commits).hasSize(commits + 2);
+        assertThat(response).isNotDone();
+
+        isZooKeeperStalled = false;
+        leadersRespondFor(10);
+        assertThat(errors(response)).containsExactly(ErrorCode.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHandoverWaitsOnceForABrokerThatIsSlow(boolean leaderResponds) {
+        given(Map.of("a", 4 * STEP));
+        var response = stop(2);
+        LongConsumer wait = leaderResponds ? this::leadersRespondFor : ms -> respondFor(ms, 1);
+
+        wait.accept(ProposalWait.TIMEOUT_MS - 10);
+        assertThat(ledBy(1)).isZero();
+        wait.accept(50);
+
+        assertThat(remaining(response)).isZero();
+    }
+
+    @Test
+    void aPreferredElectionSkipsAnUnfitReplicaAndSaysSo() {
+        given(Map.of("a", 2));
+        leader = (partition, successor) -> partition.equals(FIRST) ? Readiness.UNFIT : Readiness.READY;
+
+        var response = elect(60_000);
+        leadersRespondFor(10);
+
+        assertThat(errors(response)).containsExactly(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, ErrorCode.NONE);
+        assertThat(response.resultNow().toString()).contains("replica 1 is short of disk space");
+        assertThat(loop.status().image().state(FIRST).leaderEpoch()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "ELECTION", mode = EnumSource.Mode.EXCLUDE)
+    void otherChangesPreferAFitSuccessor(Change change) {
+        given(Map.of("a", 1));
+        leader = (partition, successor) -> successor.brokerId() == 1 ? Readiness.UNFIT : Readiness.READY;
+
+        begin(change);
+        leadersRespondFor(10);
+
+        assertThat(ledBy(3)).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "ELECTION", mode = EnumSource.Mode.EXCLUDE)
+    void otherChangesGoAheadWithAHoldIfAllSuccessorsAreUnfit(Change change) {
+        given(Map.of("a", 1));
+        leader = (partition, successor) -> successor.isLastChoice() ? Readiness.READY : Readiness.UNFIT;
+
+        begin(change);
+        leadersRespondFor(10);
+
+        assertThat(ledBy(1)).isOne();
+        assertThat(link.asked.getLast().question().successors().get(FIRST).isLastChoice())
+                .isTrue();
+    }
+
+    @Test
+    void aReportOnOneSuccessorDoesNotElectAnother() {
+        given(Map.of("a", 1));
+        var unused = stop(2);
+        leadersRespondFor(10);
+
+        enterMaintenance(1);
+        leader = (partition, successor) -> successor.brokerId() == 1 ? Readiness.READY : Readiness.BEHIND;
+        leadersRespondFor(100);
+        assertThat(ledBy(2)).isOne();
+
+        leader = (partition, successor) -> Readiness.READY;
+        leadersRespondFor(10);
+        assertThat(ledBy(3)).isOne();
+    }
+
+    @Test
+    void aChangeThatIsDroppedEndsItsHold() {
+        given(Map.of("a", 1));
+        var unused = elect(60_000);
+        leadersRespondFor(10);
+
+        enterMaintenance(1);
+        leader = (partition, successor) -> Readiness.READY;
+        leadersRespondFor(10);
+
+        assertThat(ledBy(2)).isOne();
+        assertThat(withdrawn()).containsExactly(FIRST);
+    }
+
+    @Test
+    void aReassignmentCanBeCancelledWhileItsLeaderIsAsked() {
+        given(Map.of("a", 1));
+        begin(Change.REASSIGNMENT);
+        leadersRespondFor(10);
+
+        reassign(Optional.empty());
+        leadersRespondFor(2 * ProposalWait.TIMEOUT_MS);
+
+        assertThat(ledBy(2)).isOne();
+        assertThat(loop.status().image().assignment(FIRST).replicas()).isEqualTo(Replicas.of(1, 2, 3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "V2_8, false, true, true",
+        "V2_8, false, false, false",
+        "V2_8, true, true, false",
+        "V3_2, false, true, false"
+    })
+    void onlyAnOldKafkaGetsTimeAfterANewEpoch(
+            ProtocolLevel protocol, boolean regents, boolean isRecent, boolean waits) {
+        areRegents = regents;
+        link.asksLeaders = false;
+        this.protocol = protocol;
+        given(Map.of("a", 1));
+        pass(RecentEpochs.SETTLE_MS);
+        reassign(Optional.of(Replicas.of(1, 2)));
+        pass(isRecent ? 0 : RecentEpochs.SETTLE_MS);
+
+        var unused = elect(60_000);
+        respondFor(waits ? RecentEpochs.SETTLE_MS - 100 : 10, 10);
+
+        assertThat(ledBy(waits ? 2 : 1)).isOne();
+        respondFor(200, 10);
+        assertThat(ledBy(1)).isOne();
+    }
+
+    private void begin(Change change) {
+        switch (change) {
+            case STOP -> assertThat(stop(2)).isNotCompletedExceptionally();
+            case MAINTENANCE -> enterMaintenance(2);
+            case ELECTION -> assertThat(elect(60_000)).isNotCompletedExceptionally();
+            case REASSIGNMENT -> reassign(Optional.of(Replicas.of(1, 3)));
+        }
+    }
+
+    private void reassign(Optional<Replicas> target) {
+        assertThat(submit(new ControllerRequests.AlterReassignments(new TreeMap<>(Map.of(FIRST, target)))))
+                .isCompleted();
+    }
+
+    private void enterMaintenance(int brokerId) {
+        deliver(new StoreEvent.Observed(
+                new Event.MarksObserved(BrokerMarks.NONE.withMaintenance(Set.of(brokerId), 0))));
+        pass(0);
+    }
+
+    private List<PartitionId> withdrawn() {
+        return link.asked.stream()
+                .flatMap(asked -> asked.question().withdrawn().keySet().stream())
+                .toList();
+    }
+
+    private void leadersRespondFor(long ms) {
+        for (long passed = 0; passed < ms; passed++) {
+            brokersRespond();
+            for (; answered < link.asked.size(); answered++) {
+                FakeLink.Asked asked = link.asked.get(answered);
+                link.deliver(new LinkEvent.LeaderReported(
+                        TERM.epoch(),
+                        asked.brokerId(),
+                        asked.id(),
+                        Map.copyOf(Maps.transformEntries(asked.question().successors(), leader::apply))));
+            }
+            pass(1);
+        }
+    }
+}

@@ -2,6 +2,7 @@ package io.regent.broker;
 
 import com.google.common.net.HostAndPort;
 import io.regent.broker.budget.StateBudget;
+import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.log.ProducerBudget;
 import io.regent.broker.log.disk.DiskSpace;
@@ -172,6 +173,12 @@ public final class RegentConfigs {
                     + " agrees. Apache Kafka's brokers cannot join while a feature is enabled. The default is true in a local"
                     + " cluster, in the test kit, and in a container with its own ZooKeeper.";
 
+    public static final String HANDOVER_HOLD_ENABLE_CONFIG = DynamicKeys.HANDOVER_HOLD_ENABLE;
+    private static final String HANDOVER_HOLD_ENABLE_DOC =
+            "Whether a leader holds writes with acks=1 back before a planned change of leader, so that its successor"
+                    + " gets every acknowledged record. A write waits for at most 3 s. If this is false, such a change"
+                    + " can lose records, as in Apache Kafka. It can be changed while the broker runs.";
+
     private RegentConfigs() {}
 
     /** Adds Regent's keys to {@code base}, with defaults, validators and documentation. */
@@ -336,7 +343,13 @@ public final class RegentConfigs {
                         ConfigDef.Type.BOOLEAN,
                         false,
                         ConfigDef.Importance.MEDIUM,
-                        FEATURES_AUTO_ENABLE_DOC);
+                        FEATURES_AUTO_ENABLE_DOC)
+                .define(
+                        HANDOVER_HOLD_ENABLE_CONFIG,
+                        ConfigDef.Type.BOOLEAN,
+                        true,
+                        ConfigDef.Importance.LOW,
+                        HANDOVER_HOLD_ENABLE_DOC);
     }
 
     /**

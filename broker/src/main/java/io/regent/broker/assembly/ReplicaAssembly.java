@@ -11,6 +11,7 @@ import io.regent.broker.cluster.controller.LogDirFailureHandler;
 import io.regent.broker.cluster.feed.ConfigFeeds;
 import io.regent.broker.cluster.feed.TopicConfigFeed;
 import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.config.PluginClasses;
 import io.regent.broker.coordination.RestoreHold;
 import io.regent.broker.lifecycle.ShutdownStack;
@@ -112,6 +113,7 @@ record ReplicaAssembly(
         ReplicationThrottles throttles = replicas.throttles();
         dynamic.addListener(now -> {
             replicas.fetchers().resize(now.effective().getInt(ReplicationConfigs.NUM_REPLICA_FETCHERS_CONFIG));
+            replicas.successions().setHoldsWrites(now.effective().getBoolean(DynamicKeys.HANDOVER_HOLD_ENABLE));
             throttles.limitTo(
                     now.rate(QuotaConfigs.LEADER_REPLICATION_THROTTLED_RATE_CONFIG),
                     now.rate(QuotaConfigs.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG));

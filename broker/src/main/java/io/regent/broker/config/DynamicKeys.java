@@ -34,6 +34,8 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
  */
 public final class DynamicKeys {
 
+    public static final String HANDOVER_HOLD_ENABLE = "regent.handover.hold.enable";
+
     /** Keys that exist at run time only, with their types and limits. */
     private static final ConfigDef THROTTLES = QuotaConfigs.brokerQuotaConfigs();
 
@@ -51,6 +53,7 @@ public final class DynamicKeys {
                             CleanerConfig.LOG_CLEANER_BACKOFF_MS_PROP,
                             GroupKeys.CONSUMER_ASSIGNMENT_INTERVAL,
                             GroupKeys.STREAMS_ASSIGNMENT_INTERVAL,
+                            HANDOVER_HOLD_ENABLE,
                             ServerConfigs.NUM_IO_THREADS_CONFIG,
                             ServerConfigs.BACKGROUND_THREADS_CONFIG,
                             ReplicationConfigs.NUM_REPLICA_FETCHERS_CONFIG,

@@ -301,7 +301,8 @@ final class Exchange implements Request.Responder {
         return TrafficClass.isHeartbeat(apiKey(), context.clientId());
     }
 
-    long ageNs() {
+    @Override
+    public long ageNs() {
         return System.nanoTime() - receivedNs;
     }
 

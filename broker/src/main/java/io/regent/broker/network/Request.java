@@ -49,6 +49,10 @@ public final class Request {
             return false;
         }
 
+        default long ageNs() {
+            return 0;
+        }
+
         default Executor executor() {
             return Runnable::run;
         }
@@ -171,6 +175,11 @@ public final class Request {
      */
     public boolean isConnected() {
         return responder.isConnected(this);
+    }
+
+    /** The time since the request was read, including its wait behind earlier requests. */
+    public long ageMs() {
+        return TimeUnit.NANOSECONDS.toMillis(responder.ageNs());
     }
 
     /** Whether requests that wait in {@link #continueWhen} could soon keep those of other clients from being read. */
@@ -305,6 +314,11 @@ public final class Request {
         @Override
         public boolean isMemoryScarce() {
             return responder.isMemoryScarce();
+        }
+
+        @Override
+        public long ageNs() {
+            return responder.ageNs();
         }
 
         @Override

@@ -72,6 +72,13 @@ public final class DelayedOperations implements AutoCloseable {
         produce.tryCompleteElseWatch(operation, heldAppends);
     }
 
+    /** Checks the requests that wait before their append. Another thread does so, since a check may wait for a disk. */
+    void checkHeldAppendsLater(TopicPartition partition) {
+        if (produce.delayed() > 0) {
+            heldAppends.execute(() -> produce.checkAndComplete(partition));
+        }
+    }
+
     public CommitWaits commits() {
         return commits;
     }

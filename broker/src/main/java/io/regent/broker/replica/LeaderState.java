@@ -12,6 +12,7 @@ import io.regent.metadata.WriteRefusal;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -62,6 +63,7 @@ public final class LeaderState implements WriteRefusal.Leader {
     private final Start start;
     private final int ledSince;
     private final Takeover takeover;
+    private final WriteHold hold;
     private final ConcurrentHashMap<Integer, FollowerState> followers = new ConcurrentHashMap<>();
     /** Whether the disk is short of space, for each follower that has fetched in this epoch. */
     private final Map<Integer, Boolean> reportedShort = new ConcurrentHashMap<>();
@@ -77,7 +79,8 @@ public final class LeaderState implements WriteRefusal.Leader {
             PartitionLog log,
             Start start,
             int ledSince,
-            Takeover takeover) {
+            Takeover takeover,
+            long acknowledgedEnd) {
         this.context = context;
         this.lock = lock;
         this.log = log;
@@ -86,6 +89,7 @@ public final class LeaderState implements WriteRefusal.Leader {
         this.start = start;
         this.ledSince = ledSince;
         this.takeover = takeover;
+        this.hold = new WriteHold(context.time(), acknowledgedEnd);
         this.isr = new IsrState.Committed(start.isr());
         this.partitionEpoch = start.partitionEpoch();
     }
@@ -106,13 +110,17 @@ public final class LeaderState implements WriteRefusal.Leader {
             Optional<LeaderState> before) {
         Optional<LeaderState> trusted = before.filter(start::follows);
         long nowMs = context.time().milliseconds();
+        // A new leader cannot tell which of its records the former one has acknowledged with acks=1.
+        long acknowledgedEnd =
+                trusted.map(state -> state.hold.acknowledgedEnd()).orElse(start.epochStartOffset());
         LeaderState next = new LeaderState(
                 context,
                 lock,
                 log,
                 start,
                 before.map(state -> state.ledSince).orElse(start.leaderEpoch()),
-                trusted.map(LeaderState::takeover).orElse(new Takeover(start.epochStartOffset(), nowMs)));
+                trusted.map(LeaderState::takeover).orElse(new Takeover(start.epochStartOffset(), nowMs)),
+                acknowledgedEnd);
         for (int replica : replicas) {
             if (replica != context.brokerId()) {
                 FollowerState old =
@@ -136,6 +144,7 @@ public final class LeaderState implements WriteRefusal.Leader {
 
     void retire() {
         retired = true;
+        hold.end();
     }
 
     boolean isRetired() {
@@ -152,6 +161,10 @@ public final class LeaderState implements WriteRefusal.Leader {
      */
     int ledSince() {
         return ledSince;
+    }
+
+    public WriteHold hold() {
+        return hold;
     }
 
     public Takeover takeover() {
@@ -305,6 +318,21 @@ public final class LeaderState implements WriteRefusal.Leader {
         reportedShort.put(follower, isShort);
     }
 
+    /** Whether a fetch in this epoch has shown if the follower is short of space. */
+    boolean knowsSpaceOf(int follower) {
+        return reportedShort.containsKey(follower);
+    }
+
+    /**
+     * Returns where the log of an ISR member ends, if a fetch in this epoch has shown it. Others may have lost records.
+     */
+    OptionalLong provenEndOf(int member) {
+        FollowerState state = follower(member);
+        return state.fetchedInEpoch() && isr.maximalIsr().contains(member)
+                ? OptionalLong.of(state.endOffsetValue())
+                : OptionalLong.empty();
+    }
+
     boolean isShort(int replica) {
         return replica == context.brokerId()
                 ? log.space().is(SpaceLevel.SHORT)
@@ -351,7 +379,7 @@ public final class LeaderState implements WriteRefusal.Leader {
     /**
      * Under the read lock: appends what a producer sent.
      *
-     * @throws ApiException for a {@link WriteRefusal}; nothing is appended
+     * @throws ApiException for a {@link WriteRefusal} or a {@link WriteHold}; nothing is appended
      */
     LogAppendInfo append(MemoryRecords records, AppendOrigin origin, int requiredAcks, VerificationGuard guard) {
         assert Invariant.holds(keepsRole(), "Only the current leader appends, under the partition's lock");
@@ -366,9 +394,25 @@ public final class LeaderState implements WriteRefusal.Leader {
             throw log.store().violation("an append in leader epoch " + leaderEpoch() + " would follow epoch " + latest);
         }
         try {
-            return log.appendAsLeader(records, start.leaderEpoch(), origin, guard);
+            return requiredAcks == 1 && origin == AppendOrigin.CLIENT
+                    ? appendUnlessHeld(records, guard)
+                    : log.appendAsLeader(records, start.leaderEpoch(), origin, guard);
         } catch (DiskFullException e) {
             throw errorFor(WriteRefusal.SHORT_OF_SPACE);
+        }
+    }
+
+    private LogAppendInfo appendUnlessHeld(MemoryRecords records, VerificationGuard guard) {
+        if (!hold.tryBeginAppend()) {
+            throw rejection("while it hands the partition over");
+        }
+        long endOffset = 0;
+        try {
+            LogAppendInfo info = log.appendAsLeader(records, start.leaderEpoch(), AppendOrigin.CLIENT, guard);
+            endOffset = info.lastOffset() + 1;
+            return info;
+        } finally {
+            hold.endAppend(endOffset);
         }
     }
 

@@ -37,6 +37,7 @@ final class FakeTransport implements BrokerTransport, BrokerTransport.EventLoop 
     Function<AbstractRequest, AbstractResponse> responses = FakeBroker::obedient;
 
     boolean isReachable = true;
+    boolean knowsHandovers = true;
 
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final List<Runnable> timers = new ArrayList<>();
@@ -130,6 +131,11 @@ final class FakeTransport implements BrokerTransport, BrokerTransport.EventLoop 
                 SortedMap<PartitionId, LogQuestion> questions) {
             logEndsReads.add(new LogEndsRead(questions, new CompletableFuture<>()));
             return logEndsReads.getLast().ends();
+        }
+
+        @Override
+        public boolean knowsHandovers() {
+            return knowsHandovers;
         }
 
         @Override

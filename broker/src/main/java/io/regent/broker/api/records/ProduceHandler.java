@@ -7,13 +7,16 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.serving.AppendRequest;
+import io.regent.broker.replica.serving.HeldWrites;
 import io.regent.broker.replica.serving.PartitionWrite;
+import io.regent.controller.port.HandoverQuestion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -72,11 +75,35 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
                         .map(PartitionWrite::id)
                         .toList();
                 request.continueWhen(
-                        replicas.appends().awaitRoles(written), known -> verifyAndAppend(request, body, writes));
+                        replicas.appends().awaitRoles(written), known -> holdOrAppend(request, body, writes));
                 return;
             }
         }
-        verifyAndAppend(request, body, writes);
+        holdOrAppend(request, body, writes);
+    }
+
+    private void holdOrAppend(Request request, ProduceRequest body, List<PartitionWrite> writes) {
+        Optional<HeldWrites> held = body.acks() == 1 ? replicas.appends().heldAmong(writes) : Optional.empty();
+        if (held.isEmpty()) {
+            verifyAndAppend(request, body, writes);
+        } else {
+            // Clients derive this timeout from their own, and must get the response before that has passed.
+            long maxAgeMs = Math.min(HandoverQuestion.HOLD_MS, body.timeout() / 2);
+            hold(request, held.get(), maxAgeMs, () -> verifyAndAppend(request, body, writes));
+        }
+    }
+
+    /** Delays the append during a planned change of leader. If the wait ends early, the held partitions refuse it. */
+    private static void hold(Request request, HeldWrites held, long maxAgeMs, Runnable append) {
+        long remainingMs = maxAgeMs - request.ageMs();
+        if (!request.isConnected()) {
+            // The producer may have sent the records again, so appending them could store them twice.
+            request.disconnect("the producer disconnected during a planned change of leader");
+        } else if (held.areReleased() || remainingMs <= 0 || request.isMemoryScarce()) {
+            append.run();
+        } else {
+            request.continueWhen(held.awaitStep(remainingMs), done -> hold(request, held, maxAgeMs, append));
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.regent.broker.api.routing;
 import io.regent.broker.group.port.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.controller.link.transport.HandoverTags;
 import io.regent.controller.link.transport.StandbyTag;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -50,6 +51,8 @@ final class ApiVersionsHandler implements RequestHandler {
                 TimeOfDayTag.addTo(response.data(), System.currentTimeMillis());
             } else if (StandbyTag.isWantedBy(body.data()) && isStandbyBehind.getAsBoolean()) {
                 StandbyTag.addTo(response.data());
+            } else if (HandoverTags.showsSupport(body.data())) {
+                HandoverTags.addSupportTo(response.data());
             }
             request.reply(response);
         }

@@ -11,6 +11,7 @@ import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.ReplicaSettings;
 import io.regent.broker.replica.ReplicationThrottles;
+import io.regent.broker.replica.Successions;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.WriteObstacles;
 import io.regent.broker.replica.fetcher.FetcherThread;
@@ -21,6 +22,7 @@ import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.broker.replica.serving.PreferredReadReplica;
 import io.regent.broker.replica.serving.RecordDeletion;
 import io.regent.common.HealthFinding;
+import io.regent.controller.link.transport.HandoverTags;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,7 @@ public final class ReplicaManager implements AutoCloseable {
     private final ReplicaSurvey survey;
     private final LeadershipListeners leadershipListeners = new LeadershipListeners();
     private final ControlRequestProcessor control;
+    private final Successions successions;
     private final Appends appends;
     private final Fetches fetches;
     private final OffsetQueries offsets;
@@ -119,6 +122,7 @@ public final class ReplicaManager implements AutoCloseable {
                 fetches.awaitedFollowers(),
                 logDirMover,
                 leadershipListeners);
+        this.successions = new Successions(partitions, context.operations(), fetches.awaitedFollowers()::endWaits);
         this.offsets = new OffsetQueries(partitions);
         this.recordDeletion = new RecordDeletion(partitions, context.operations(), logs);
     }
@@ -208,9 +212,16 @@ public final class ReplicaManager implements AutoCloseable {
         });
     }
 
-    /** Stops or deletes replicas; the errors are those of {@link #leaderAndIsr}. */
+    /**
+     * Stops or deletes replicas, or responds to a question in {@link HandoverTags}. The errors are those of
+     * {@link #leaderAndIsr}.
+     */
     public CompletableFuture<StopReplicaResponse> stopReplica(StopReplicaRequest request) {
-        return ifEpochsAreCurrent(request, () -> ControlResponses.of(control.stopReplica(request)));
+        return ifEpochsAreCurrent(
+                request,
+                () -> HandoverTags.questionIn(request)
+                        .map(question -> successions.respondTo(request.controllerEpoch(), question))
+                        .orElseGet(() -> ControlResponses.of(control.stopReplica(request))));
     }
 
     /** Updates the metadata of the cluster; the errors are those of {@link #leaderAndIsr}. */
@@ -287,6 +298,10 @@ public final class ReplicaManager implements AutoCloseable {
     /** Returns a warning for each partition whose tombstones or markers have waited long for a copy. */
     public Map<TopicPartition, HealthFinding> heldTombstones() {
         return logs.cleaner().holds().warnings();
+    }
+
+    public Successions successions() {
+        return successions;
     }
 
     public Appends appends() {

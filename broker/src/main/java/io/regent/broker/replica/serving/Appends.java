@@ -5,11 +5,14 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.AcksAllCompletion;
 import io.regent.broker.replica.CommitWaits;
 import io.regent.broker.replica.DelayedOperations;
+import io.regent.broker.replica.LeaderState;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.TopicTraffic;
+import io.regent.broker.replica.WriteHold;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,6 +96,20 @@ public final class Appends {
     /** Whether {@link #awaitRoles} would wait for this partition, which {@link #locate} has looked up. */
     public boolean awaitsRole(PartitionWrite write) {
         return write.partition != null && write.partition.awaitsRole();
+    }
+
+    /** Returns the holds that these writes meet if they have acks=1. {@link #locate} must have looked them up. */
+    public Optional<HeldWrites> heldAmong(List<PartitionWrite> writes) {
+        Map<TopicPartition, WriteHold> holds = null;
+        for (PartitionWrite write : writes) {
+            Optional<LeaderState> leader =
+                    write.isOpen() && write.partition != null ? write.partition.leaderState() : Optional.empty();
+            if (leader.isPresent() && leader.get().hold().delaysWrites()) {
+                holds = holds == null ? new HashMap<>() : holds;
+                holds.put(write.id(), leader.get().hold());
+            }
+        }
+        return holds == null ? Optional.empty() : Optional.of(new HeldWrites(holds, operations));
     }
 
     /**

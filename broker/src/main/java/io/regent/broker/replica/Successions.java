@@ -1,0 +1,105 @@
+package io.regent.broker.replica;
+
+import io.regent.controller.link.transport.HandoverTags;
+import io.regent.controller.port.HandoverQuestion;
+import io.regent.controller.port.HandoverQuestion.Readiness;
+import io.regent.controller.port.HandoverQuestion.Successor;
+import io.regent.metadata.PartitionId;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.requests.StopReplicaResponse;
+
+/**
+ * Responds to the controller's {@link HandoverQuestion}s, one at a time. It takes no partition's lock, so a stalled
+ * disk does not delay the response.
+ */
+public final class Successions {
+
+    private final PartitionRegistry partitions;
+    private final DelayedOperations operations;
+    private final IntConsumer endFetchWaits;
+    private volatile boolean holdsWrites = true;
+
+    /** @param endFetchWaits makes this broker respond to the waiting fetches of a follower */
+    public Successions(PartitionRegistry partitions, DelayedOperations operations, IntConsumer endFetchWaits) {
+        this.partitions = partitions;
+        this.operations = operations;
+        this.endFetchWaits = endFetchWaits;
+    }
+
+    /** Sets whether later questions begin holds. Any thread may call it. */
+    public void setHoldsWrites(boolean enabled) {
+        holdsWrites = enabled;
+    }
+
+    public StopReplicaResponse respondTo(int controllerEpoch, HandoverQuestion question) {
+        question.withdrawn()
+                .forEach((id, leaderEpoch) -> leaderIn(id, leaderEpoch).ifPresent(leader -> {
+                    leader.hold().end();
+                    wakeWrites(leader);
+                }));
+        Set<Integer> awaited = new HashSet<>();
+        StopReplicaResponse response = HandoverTags.response(question, (id, successor) -> {
+            Readiness readiness = leaderIn(id, successor.leaderEpoch())
+                    .map(leader -> prepare(leader, controllerEpoch, successor))
+                    .orElseGet(
+                            () -> isYetToBegin(id, successor.leaderEpoch()) ? Readiness.BEHIND : Readiness.NOT_LEADER);
+            if (readiness == Readiness.BEHIND) {
+                awaited.add(successor.brokerId());
+            }
+            return readiness;
+        });
+        // A fetch may be waiting for replica.fetch.min.bytes, which the hold keeps from arriving.
+        awaited.forEach(endFetchWaits::accept);
+        return response;
+    }
+
+    private Readiness prepare(LeaderState leader, int controllerEpoch, Successor successor) {
+        int id = successor.brokerId();
+        if (!successor.isLastChoice()) {
+            if (!leader.knowsSpaceOf(id)) {
+                return Readiness.BEHIND;
+            }
+            if (leader.isShort(id)) {
+                leader.hold().endIfUnconfirmed();
+                wakeWrites(leader);
+                return Readiness.UNFIT;
+            }
+        }
+        if (!holdsWrites) {
+            return Readiness.READY;
+        }
+        leader.hold().begin(controllerEpoch);
+        OptionalLong end = leader.provenEndOf(id);
+        return end.isPresent() && leader.hold().confirm(end.getAsLong()) ? Readiness.READY : Readiness.BEHIND;
+    }
+
+    private void wakeWrites(LeaderState leader) {
+        operations.checkHeldAppendsLater(leader.log().topicPartition());
+    }
+
+    private Optional<LeaderState> leaderIn(PartitionId id, int leaderEpoch) {
+        return partitions
+                .find(topicPartition(id))
+                .flatMap(Partition::leaderState)
+                .filter(leader -> leader.leaderEpoch() == leaderEpoch);
+    }
+
+    /** Whether LeaderAndIsr may still make this broker the leader in that epoch. */
+    private boolean isYetToBegin(PartitionId id, int leaderEpoch) {
+        TopicPartition partition = topicPartition(id);
+        return !partitions.isOffline(partition)
+                && partitions
+                        .find(partition)
+                        .map(replica -> replica.leaderEpoch() < leaderEpoch)
+                        .orElse(true);
+    }
+
+    private static TopicPartition topicPartition(PartitionId id) {
+        return new TopicPartition(id.topic(), id.partition());
+    }
+}

@@ -1,0 +1,117 @@
+package io.regent.broker.replica;
+
+import io.regent.controller.port.HandoverQuestion;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.utils.Time;
+
+/**
+ * Keeps a leader from appending with acks=1 before a planned change, and knows which records its successor needs. Each
+ * leader epoch has its own instance. Any thread may call it, but the controller's requests come one at a time.
+ *
+ * <p>The invariant is that no record is appended with acks=1 between a successful {@link #confirm} and the end of the
+ * hold. No lock ensures this, since the controller must not wait for a stalled append. Instead an append first counts
+ * itself and then looks for a hold, while the controller first begins the hold and then reads the count. So either the
+ * append is refused, or the confirmation fails until the append has recorded its offset.
+ */
+public final class WriteHold {
+
+    private enum Phase {
+        /** Writes wait, and the successor is catching up. */
+        ASKED,
+        /** Writes wait, and the controller may be electing the successor. */
+        CONFIRMED,
+        /** Writes are refused without a wait. */
+        STOPPED
+    }
+
+    private record Period(int controllerEpoch, long untilMs, Phase phase) {
+        Period in(Phase next) {
+            return new Period(controllerEpoch, untilMs, next);
+        }
+    }
+
+    private final Time time;
+    private final AtomicInteger appending = new AtomicInteger();
+    private final AtomicLong acknowledgedEnd;
+
+    /** The current hold, or null. */
+    private final AtomicReference<Period> period = new AtomicReference<>();
+
+    WriteHold(Time time, long acknowledgedEnd) {
+        this.time = time;
+        this.acknowledgedEnd = new AtomicLong(acknowledgedEnd);
+    }
+
+    /** The offset after the last record that may have been acknowledged with acks=1. */
+    long acknowledgedEnd() {
+        return acknowledgedEnd.get();
+    }
+
+    /** Returns whether an append with acks=1 may begin. If so, {@link #endAppend} must follow. */
+    boolean tryBeginAppend() {
+        appending.incrementAndGet();
+        if (current() == null) {
+            return true;
+        }
+        appending.decrementAndGet();
+        return false;
+    }
+
+    /** @param endOffset the offset after the appended records, or 0 if the append has failed */
+    void endAppend(long endOffset) {
+        acknowledgedEnd.accumulateAndGet(endOffset, Math::max);
+        appending.decrementAndGet();
+    }
+
+    /** Whether a write with acks=1 should wait for the outcome of the change. */
+    public boolean delaysWrites() {
+        Period now = current();
+        return now != null && now.phase() != Phase.STOPPED;
+    }
+
+    /** Begins a hold, unless one of this controller epoch still lasts. */
+    void begin(int controllerEpoch) {
+        Period now = current();
+        if (now == null || now.controllerEpoch() != controllerEpoch) {
+            period.set(new Period(controllerEpoch, time.milliseconds() + HandoverQuestion.HOLD_MS, Phase.ASKED));
+        }
+    }
+
+    /** Returns whether the hold lasts, and a log with this end has all records that were appended with acks=1. */
+    boolean confirm(long successorEnd) {
+        Period now = current();
+        return now != null
+                && appending.get() == 0
+                && successorEnd >= acknowledgedEnd.get()
+                && (now.phase() != Phase.ASKED || period.compareAndSet(now, now.in(Phase.CONFIRMED)));
+    }
+
+    void end() {
+        period.set(null);
+    }
+
+    /** Ends the hold unless the controller may rely on it. */
+    void endIfUnconfirmed() {
+        period.updateAndGet(now -> now == null || now.phase() == Phase.ASKED ? null : now);
+    }
+
+    /**
+     * Ends the waiting after StopReplica, and refuses writes for the rest of the hold. A replica that is stopped but
+     * not yet deleted keeps its role, although its successor leads by then.
+     */
+    public void stop() {
+        period.updateAndGet(now -> now == null ? null : now.in(Phase.STOPPED));
+    }
+
+    /** Returns the current hold, or null. It removes an expired one, so that later appends read no clock. */
+    private Period current() {
+        Period now = period.get();
+        if (now == null || time.milliseconds() < now.untilMs()) {
+            return now;
+        }
+        period.compareAndSet(now, null);
+        return null;
+    }
+}

@@ -82,7 +82,7 @@ final class NodeScenario {
         NodeSettings settings =
                 new NodeSettings(NODE, candidacy, false, TestSettings.DEFAULTS, false, 0, false, observes);
         membership = new Membership(settings, false, observes);
-        election = new Election(settings, membership.peers());
+        election = new Election(settings);
     }
 
     void play(List<String> lines) {
@@ -126,6 +126,8 @@ final class NodeScenario {
             case "sockets" -> sockets = words;
             case "registered" -> stored(registrations(words));
             case "reports" -> stored(reports(words));
+            case "unannounced-reports" ->
+                membership.step(new MembershipEvent.Stored(reports(words)), nowMs, connections());
             case "refused" -> reported(new PeerWatch.Dead(id, epochOf(id), PeerWatch.Sign.CLOSED_CONNECTIONS, ""));
             case "responds" -> reported(new PeerWatch.Revived(id, epochOf(id)));
             case "answers" -> reported(new PeerWatch.Answered(id, epochOf(id), words.number("roll", 1)));
@@ -232,7 +234,7 @@ final class NodeScenario {
         if (subject != Subject.ELECTION) {
             return;
         }
-        for (ElectionEffect effect : election.step(event, nowMs, connections())) {
+        for (ElectionEffect effect : election.step(event, membership.peers(), nowMs, connections())) {
             switch (effect) {
                 case ElectionEffect.RunForController race -> results.add("race");
                 case ElectionEffect.ReplaceDeadController race -> results.add("race to replace " + race.controllerId());

@@ -1,6 +1,5 @@
 package io.regent.controller.election;
 
-import io.regent.controller.membership.Peers;
 import io.regent.controller.port.BrokerSurvey;
 import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.BrokerRegistration;
@@ -34,14 +33,12 @@ public final class BrokerReachability {
     public static final int FAILED_CHECKS_TO_RESIGN = 10;
 
     private final int nodeId;
-    private final Peers peers;
     private final BrokerSurveys surveys;
 
     private final Resignation resignation = new Resignation(FAILED_CHECKS_TO_RESIGN);
 
-    BrokerReachability(int nodeId, Peers peers, BrokerSurveys surveys) {
+    BrokerReachability(int nodeId, BrokerSurveys surveys) {
         this.nodeId = nodeId;
-        this.peers = peers;
         this.surveys = surveys;
     }
 
@@ -57,8 +54,8 @@ public final class BrokerReachability {
     }
 
     private long missed(ElectionStep step) {
-        return peers.registered().stream()
-                .filter(broker -> misses(broker, step) && !peers.hasFailedToObject(broker.id()))
+        return step.peers().registered().stream()
+                .filter(broker -> misses(broker, step) && !step.peers().hasFailedToObject(broker.id()))
                 .filter(broker -> surveys.last(broker)
                         .filter(BrokerSurvey::refusesConnections)
                         .isEmpty())
@@ -67,10 +64,11 @@ public final class BrokerReachability {
 
     /** Whether at least half of the brokers respond. Needed to take over from another controller. */
     boolean reachesHalf(ElectionStep step) {
-        long connected = peers.registered().stream()
+        long connected = step.peers().registered().stream()
                 .filter(broker -> connectionState(broker, step) == PeerWatch.ConnectionState.CONNECTED)
                 .count();
-        return peers.knowsBrokers() && 2 * connected >= peers.registered().size();
+        return step.peers().knowsBrokers()
+                && 2 * connected >= step.peers().registered().size();
     }
 
     /**
@@ -78,7 +76,7 @@ public final class BrokerReachability {
      * progress.
      */
     boolean missesMost(ElectionStep step) {
-        return 2 * missed(step) > peers.registered().size();
+        return 2 * missed(step) > step.peers().registered().size();
     }
 
     /**
@@ -92,7 +90,7 @@ public final class BrokerReachability {
      * Describes the problem for the operator, with the listener names, since a wrong one is the most frequent cause.
      */
     String describe(ElectionStep step) {
-        List<BrokerRegistration> registered = peers.registered();
+        List<BrokerRegistration> registered = step.peers().registered();
         Set<String> listeners = registered.stream()
                 .flatMap(broker -> broker.endpoints().stream())
                 .map(Endpoint::listener)

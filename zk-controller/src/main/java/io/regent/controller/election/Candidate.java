@@ -5,7 +5,6 @@ import static io.regent.common.Invariant.check;
 import io.regent.common.AttemptLimit;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.election.ElectionEvent.Timer;
-import io.regent.controller.membership.Peers;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.PeerWatch;
@@ -72,7 +71,6 @@ public final class Candidate {
 
     private final NodeSettings settings;
     private final CurrentRole role;
-    private final Peers peers;
     private final TermTimeline timeline;
     private final BrokerReachability reachability;
     private final NodeFitness fitness;
@@ -90,13 +88,11 @@ public final class Candidate {
     Candidate(
             NodeSettings settings,
             CurrentRole role,
-            Peers peers,
             TermTimeline timeline,
             BrokerReachability reachability,
             NodeFitness fitness) {
         this.settings = settings;
         this.role = role;
-        this.peers = peers;
         this.timeline = timeline;
         this.reachability = reachability;
         this.fitness = fitness;
@@ -118,8 +114,10 @@ public final class Candidate {
         }
         Optional<String> unfit = reachability.missesMost(step)
                 ? Optional.of(reachability.describe(step))
-                : fitness.disqualification().or(peers.cuts()::reasonToYield).or(this::reasonToYieldToNominee);
-        if (unfit.isPresent() && !peers.isThisNodeSuspected()) {
+                : fitness.disqualification()
+                        .or(step.peers().cuts()::reasonToYield)
+                        .or(() -> reasonToYieldToNominee(step));
+        if (unfit.isPresent() && !step.peers().isThisNodeSuspected()) {
             runAfterOthers(unfit.get(), step);
         } else {
             race(new ElectionEffect.RunForController(), step);
@@ -127,11 +125,11 @@ public final class Candidate {
     }
 
     /** Kafka's broker cannot take over, and would rarely win an open election against Regent's nodes. */
-    private Optional<String> reasonToYieldToNominee() {
+    private Optional<String> reasonToYieldToNominee(ElectionStep step) {
         if (!preferred.areNominated()) {
             return Optional.empty();
         }
-        return peers.registered().stream()
+        return step.peers().registered().stream()
                 .filter(broker -> broker.tag().isEmpty() && preferred.nodeIds().contains(broker.id()))
                 .findFirst()
                 .map(broker -> "a command moves the controller to broker " + broker.id());
@@ -139,7 +137,7 @@ public final class Candidate {
 
     void runAfterOthers(String reason, ElectionStep step) {
         timeline.yieldsToOthers(reason);
-        role.enter(new Role.Waiting(peers.cuts().reasonToYield().isPresent()));
+        role.enter(new Role.Waiting(step.peers().cuts().reasonToYield().isPresent()));
         step.after(BrokerReachability.HEAD_START_MS, role.whileItLasts(Timer.HEAD_START));
     }
 
@@ -158,7 +156,7 @@ public final class Candidate {
 
     void race(ElectionEffect.Race race, ElectionStep step) {
         check(settings.candidacy() != Candidacy.NEVER, "a node without the controller role races");
-        if (peers.isThisNodeSuspected()) {
+        if (step.peers().isThisNodeSuspected()) {
             timeline.yieldsToOthers(REPORTED_SILENT);
             role.enter(new Role.Abstaining());
         } else {
@@ -170,7 +168,7 @@ public final class Candidate {
     /** Whether this node may begin the term that it has won. Otherwise it resigns at once. */
     boolean accepts(Term term, ElectionStep step) {
         boolean isWanted = role.get() instanceof Role.Contender;
-        if (isWanted && !peers.isThisNodeSuspected()) {
+        if (isWanted && !step.peers().isThisNodeSuspected()) {
             unreachabilityLogged = false;
             znode = new StoreEvent.ControllerObserved(true, OptionalInt.of(settings.nodeId()), true);
             return true;
@@ -196,7 +194,7 @@ public final class Candidate {
             return;
         }
         failures = 0;
-        for (PeerWatch.Dead dead : peers.dead()) {
+        for (PeerWatch.Dead dead : step.peers().dead()) {
             // A node that has won since its removal is evidently running. And a node that reaches few brokers cannot
             // tell a dead controller from its own network failure.
             boolean hasWonSince = removedInEpoch.getOrDefault(dead.brokerId(), knownEpoch) < knownEpoch;
@@ -212,9 +210,6 @@ public final class Candidate {
         if (role.get() instanceof Role.Contender) {
             LOG.warn("[Controller id={}] the election failed and will be retried: {}", settings.nodeId(), reason);
             runAfterBackoff(step);
-        } else if (role.get() instanceof Role.Abstaining && !peers.isThisNodeSuspected()) {
-            // An exception has kept the end of the verdict from arriving.
-            run(step);
         }
     }
 
@@ -234,7 +229,7 @@ public final class Candidate {
     /** A silent node can win a race. Regent's nodes then resign by themselves, but Apache Kafka's must be replaced. */
     private void reviewController(int knownEpoch, ElectionStep step) {
         controllerId().ifPresent(id -> {
-            if (peers.silenceOf(id).isPresent()) {
+            if (step.peers().silenceOf(id).isPresent()) {
                 step.after(SILENT_WINNER_MS, role.whileItLasts(new ElectionEvent.SilentWinnerDue(id, knownEpoch)));
             }
         });
@@ -246,7 +241,7 @@ public final class Candidate {
         if (dead.sign() != PeerWatch.Sign.SILENCE) {
             removedInEpoch.remove(dead.brokerId());
         }
-        if (peers.isOfLastRegistration(dead)) {
+        if (step.peers().isOfLastRegistration(dead)) {
             replaceIfController(dead, knownEpoch, step);
         }
     }
@@ -258,7 +253,7 @@ public final class Candidate {
         }
         recordRemoval(dead, knownEpoch);
         if (settings.candidacy() == Candidacy.NEVER
-                || peers.isThisNodeSuspected()
+                || step.peers().isThisNodeSuspected()
                 || reachability.missesMost(step)
                 || fitness.disqualification().isPresent()) {
             step.add(new ElectionEffect.RemoveDeadController(dead.brokerId()));
@@ -284,7 +279,7 @@ public final class Candidate {
     /** The last reports of a verdict that is being withdrawn look like a cut. The wait for that cut ends with them. */
     void reportsChanged(ElectionStep step) {
         boolean yieldsForCut = role.get() instanceof Role.Waiting waiting && waiting.yieldsForCut();
-        if (yieldsForCut && peers.cuts().reasonToYield().isEmpty()) {
+        if (yieldsForCut && step.peers().cuts().reasonToYield().isEmpty()) {
             run(step);
         } else {
             takeOverIfPreferred(step);
@@ -294,7 +289,7 @@ public final class Candidate {
     /** The nodes to which this one gives a head start may be the dead ones. */
     void peersFailedToObject(ElectionStep step) {
         if (role.get() instanceof Role.Waiting
-                && peers.dead().size() == peers.nodes().size() - 1) {
+                && step.peers().dead().size() == step.peers().nodes().size() - 1) {
             run(step);
         }
     }
@@ -319,13 +314,13 @@ public final class Candidate {
      */
     void takeOverIfPreferred(ElectionStep step) {
         OptionalInt owner = controllerId();
-        if (!(role.get() instanceof Role.Following) || peers.isThisNodeSuspected() || !isPreferredTo(owner)) {
+        if (!(role.get() instanceof Role.Following) || step.peers().isThisNodeSuspected() || !isPreferredTo(owner)) {
             return;
         }
         // Leaders could not send their requests to a controller that advertises a wrong address.
         boolean unfit = fitness.hasErrors(step)
-                || fitness.missesOwnBroker()
-                || peers.cuts().reasonToYield().isPresent();
+                || fitness.missesOwnBroker(step)
+                || step.peers().cuts().reasonToYield().isPresent();
         if (!reachability.reachesHalf(step) || !fitness.isKnown(step)) {
             if (reachability.missesMost(step) && !unreachabilityLogged) {
                 unreachabilityLogged = true;

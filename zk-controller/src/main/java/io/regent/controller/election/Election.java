@@ -42,7 +42,6 @@ import java.util.Set;
  * </pre>
  */
 public final class Election {
-    private final Peers peers;
     private final CurrentRole role = new CurrentRole();
     private final Set<Timer> pending = EnumSet.noneOf(Timer.class);
     private final BrokerSurveys surveys = new BrokerSurveys();
@@ -51,31 +50,47 @@ public final class Election {
     private final Incumbent incumbent;
     private int knownEpoch;
 
-    /** @param peers the membership's state, each of whose verdicts must be passed to {@link #step} at once */
-    public Election(NodeSettings settings, Peers peers) {
+    /** Whether the witnesses reported this node as silent in the latest step. */
+    private boolean isSilent;
+
+    public Election(NodeSettings settings) {
         TermTimeline timeline = new TermTimeline(settings.nodeId());
-        BrokerReachability reachability = new BrokerReachability(settings.nodeId(), peers, surveys);
-        this.peers = peers;
-        this.fitness = new NodeFitness(settings, peers, reachability, surveys);
-        this.candidate = new Candidate(settings, role, peers, timeline, reachability, fitness);
-        this.incumbent = new Incumbent(role, peers, timeline, fitness, candidate);
+        BrokerReachability reachability = new BrokerReachability(settings.nodeId(), surveys);
+        this.fitness = new NodeFitness(settings, reachability, surveys);
+        this.candidate = new Candidate(settings, role, timeline, reachability, fitness);
+        this.incumbent = new Incumbent(role, timeline, fitness, candidate);
     }
 
-    /** Applies the event, and returns its effects in order. Throws if an invariant is broken. */
-    public List<ElectionEffect> step(ElectionEvent event, long nowMs, Connections connections) {
-        ElectionStep step = new ElectionStep(nowMs, connections, pending, new ArrayList<>());
+    /**
+     * Applies the event, and returns its effects in order. Throws if an invariant is broken.
+     *
+     * @param peers the membership's latest state. If it shows that a verdict against this node has begun or ended, the
+     *     role follows that first, so the order in which verdicts arrive does not matter
+     */
+    public List<ElectionEffect> step(ElectionEvent event, Peers peers, long nowMs, Connections connections) {
+        List<ElectionEffect> effects = new ArrayList<>();
+        if (peers.isThisNodeSuspected() != isSilent) {
+            ElectionEvent own = new ElectionEvent.Judged(new MembershipEffect.OwnVerdict(!isSilent));
+            effects.addAll(transition(own, peers, nowMs, connections));
+        }
+        effects.addAll(transition(event, peers, nowMs, connections));
+        return effects;
+    }
+
+    private List<ElectionEffect> transition(ElectionEvent event, Peers peers, long nowMs, Connections connections) {
+        ElectionStep step = new ElectionStep(peers, nowMs, connections, pending, new ArrayList<>());
         Role before = role();
         if (!(before instanceof Role.Closed)) {
             apply(event, step);
         } else if (event instanceof ElectionEvent.Stored(StoreEvent.Elected late)) {
             step.add(new ElectionEffect.Resign(late.term()));
         }
+        isSilent = peers.isThisNodeSuspected();
         checkInvariants(before, role(), step.effects());
         return step.effects();
     }
 
     private void checkInvariants(Role before, Role now, List<ElectionEffect> effects) {
-        boolean isSilent = peers.isThisNodeSuspected();
         check(!(isSilent && now instanceof Role.InTerm), "a silent node is %s", now);
         check(isSilent || !(now instanceof Role.Abstaining), "a node abstains without a verdict against it");
         boolean endsTerm = effects.stream().anyMatch(ElectionEffect.EndTerm.class::isInstance);
@@ -102,7 +117,9 @@ public final class Election {
             case ElectionEvent.InRole timer -> apply(timer.event(), step);
             case ElectionEvent.SurveyDue due -> surveys.survey(due.broker(), step);
             case ElectionEvent.SilentWinnerDue due ->
-                peers.silenceOf(due.nodeId()).ifPresent(dead -> candidate.replaceIfController(dead, due.epoch(), step));
+                step.peers()
+                        .silenceOf(due.nodeId())
+                        .ifPresent(dead -> candidate.replaceIfController(dead, due.epoch(), step));
             case Timer timer -> fired(timer, step);
         }
     }
@@ -148,6 +165,7 @@ public final class Election {
         switch (verdict) {
             case MembershipEffect.Suspected suspected -> candidate.died(suspected.dead(), knownEpoch, step);
             case MembershipEffect.Unreachable silent -> candidate.died(silent.dead(), knownEpoch, step);
+            case MembershipEffect.OwnVerdict known when isSilent == step.peers().isThisNodeSuspected() -> {}
             case MembershipEffect.OwnVerdict own when own.suspected() -> incumbent.reportedSilent(step);
             case MembershipEffect.OwnVerdict ended -> candidate.heardAgain(step);
             case MembershipEffect.Revived revived -> {}

@@ -1,5 +1,6 @@
 package io.regent.controller.election;
 
+import io.regent.controller.membership.Peers;
 import io.regent.controller.port.Connections;
 import java.util.List;
 import java.util.Set;
@@ -10,7 +11,11 @@ import java.util.Set;
  * @param pending the timers that {@link #afterUnlessPending} has set in any step, and that have not fired
  */
 record ElectionStep(
-        long nowMs, Connections connections, Set<ElectionEvent.Timer> pending, List<ElectionEffect> effects) {
+        Peers peers,
+        long nowMs,
+        Connections connections,
+        Set<ElectionEvent.Timer> pending,
+        List<ElectionEffect> effects) {
     void add(ElectionEffect effect) {
         effects.add(effect);
     }

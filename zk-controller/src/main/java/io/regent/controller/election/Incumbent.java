@@ -3,7 +3,6 @@ package io.regent.controller.election;
 import io.regent.common.AttemptLimit;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.election.ElectionEvent.Timer;
-import io.regent.controller.membership.Peers;
 import io.regent.controller.port.StoreEvent;
 import java.util.Optional;
 
@@ -47,7 +46,6 @@ public final class Incumbent {
     private static final long CUTS_WINDOW_MS = 300_000;
 
     private final CurrentRole role;
-    private final Peers peers;
     private final TermTimeline timeline;
     private final NodeFitness fitness;
     private final Candidate candidate;
@@ -57,9 +55,8 @@ public final class Incumbent {
     private final Resignation forCut = new Resignation(1);
     private long loadTimeoutMs = FIRST_LOAD_TIMEOUT_MS;
 
-    Incumbent(CurrentRole role, Peers peers, TermTimeline timeline, NodeFitness fitness, Candidate candidate) {
+    Incumbent(CurrentRole role, TermTimeline timeline, NodeFitness fitness, Candidate candidate) {
         this.role = role;
-        this.peers = peers;
         this.timeline = timeline;
         this.fitness = fitness;
         this.candidate = candidate;
@@ -102,13 +99,13 @@ public final class Incumbent {
     private void scheduleChecks(ElectionStep step) {
         step.after(BrokerReachability.CHECK_MS, role.whileItLasts(Timer.FITNESS_CHECK));
         // A node that could take over may have returned without a change of the reports.
-        if (peers.cuts().isReportedByBroker()) {
+        if (step.peers().cuts().isReportedByBroker()) {
             step.after(CUT_CONFIRM_MS, role.whileItLasts(Timer.CUT_CHECK));
         }
     }
 
     void reportsChanged(ElectionStep step) {
-        if (!peers.cuts().isReportedByBroker()) {
+        if (!step.peers().cuts().isReportedByBroker()) {
             forCut.startOver();
         } else if (role.get() instanceof Role.Active) {
             step.after(CUT_CONFIRM_MS, role.whileItLasts(Timer.CUT_CHECK));
@@ -117,8 +114,8 @@ public final class Incumbent {
 
     /** The controller resigns only once for as long as a broker reports it, and only if there is a better node. */
     void resignIfCut(ElectionStep step) {
-        Optional<String> reason = peers.cuts().reasonToYield();
-        boolean lasts = reason.isPresent() && peers.cuts().isReportedByBroker();
+        Optional<String> reason = step.peers().cuts().reasonToYield();
+        boolean lasts = reason.isPresent() && step.peers().cuts().isReportedByBroker();
         if (lasts && forCut.isDue(true) && cutResignations.tryAcquire(step.nowMs())) {
             resignAndYield(reason.get(), step);
         }
@@ -139,7 +136,9 @@ public final class Incumbent {
 
     /** If most brokers know a higher epoch, ZooKeeper's is too low, usually by little. Each term raises it by one. */
     void epochRefused(int brokers, ElectionStep step) {
-        if (role.get() instanceof Role.InTerm && 2 * brokers > peers.live().size() && raises.tryAcquire(step.nowMs())) {
+        if (role.get() instanceof Role.InTerm
+                && 2 * brokers > step.peers().live().size()
+                && raises.tryAcquire(step.nowMs())) {
             renew("most brokers have seen a higher controller epoch", step);
         }
     }

@@ -24,7 +24,6 @@ public final class NodeFitness {
     public static final int FAILED_CHECKS_TO_RESIGN = 5;
 
     private final NodeSettings settings;
-    private final Peers peers;
     private final BrokerReachability reachability;
     private final BrokerSurveys surveys;
     private final Resignation resignation = new Resignation(FAILED_CHECKS_TO_RESIGN);
@@ -36,9 +35,8 @@ public final class NodeFitness {
     /** Whether the findings were made while most heartbeats failed. */
     private boolean missedMost;
 
-    NodeFitness(NodeSettings settings, Peers peers, BrokerReachability reachability, BrokerSurveys surveys) {
+    NodeFitness(NodeSettings settings, BrokerReachability reachability, BrokerSurveys surveys) {
         this.settings = settings;
-        this.peers = peers;
         this.reachability = reachability;
         this.surveys = surveys;
     }
@@ -54,8 +52,8 @@ public final class NodeFitness {
     void registrationsChanged(ElectionStep step) {
         outdated = true;
         boolean surveysItself =
-                hasControllerRole() && peers.nodes().stream().anyMatch(node -> node.id() != settings.nodeId());
-        List<BrokerRegistration> surveyed = peers.registered().stream()
+                hasControllerRole() && step.peers().nodes().stream().anyMatch(node -> node.id() != settings.nodeId());
+        List<BrokerRegistration> surveyed = step.peers().registered().stream()
                 .filter(broker -> broker.id() != settings.nodeId() || surveysItself)
                 .filter(broker -> hasControllerRole() || broker.tag().isEmpty())
                 .toList();
@@ -73,7 +71,7 @@ public final class NodeFitness {
      * The lowest protocol of the live brokers; empty until each has reported its own. The core applies this node's as a
      * limit.
      */
-    public Optional<ProtocolLevel> lowestProtocol() {
+    public Optional<ProtocolLevel> lowestProtocol(Peers peers) {
         List<BrokerRegistration> live = peers.live();
         List<BrokerSurvey> others = live.stream()
                 .filter(broker -> broker.id() != settings.nodeId())
@@ -106,8 +104,8 @@ public final class NodeFitness {
     }
 
     /** Whether the last survey of this node's own broker found nobody at its advertised address. */
-    boolean missesOwnBroker() {
-        return peers.registered().stream()
+    boolean missesOwnBroker(ElectionStep step) {
+        return step.peers().registered().stream()
                 .filter(broker -> broker.id() == settings.nodeId())
                 .flatMap(broker -> surveys.last(broker).stream())
                 .anyMatch(survey -> survey.failedBy(BrokerSurvey.Cause.UNREACHABLE));
@@ -118,11 +116,11 @@ public final class NodeFitness {
      * awaited.
      */
     boolean isKnown(ElectionStep step) {
-        boolean listenersMatter = peers.registered().stream()
+        boolean listenersMatter = step.peers().registered().stream()
                 .flatMap(broker -> surveys.last(broker).stream())
                 .anyMatch(survey -> survey.controllerListener().isPresent());
-        return !(listenersMatter && ownListeners().isEmpty())
-                && peers.live().stream()
+        return !(listenersMatter && ownListeners(step).isEmpty())
+                && step.peers().live().stream()
                         .noneMatch(broker -> surveys.awaits(broker) && !reachability.misses(broker, step));
     }
 
@@ -134,7 +132,7 @@ public final class NodeFitness {
 
         // Only new connections to all brokers show whether this node is at fault, as when its certificate has expired.
         if (step.connections().isRefused()) {
-            peers.registered().forEach(broker -> surveys.repeat(broker, step));
+            step.peers().registered().forEach(broker -> surveys.repeat(broker, step));
         }
         boolean failed = hasErrors(step) && disqualification.isPresent();
         return resignation.isDue(failed) ? disqualification() : Optional.empty();
@@ -155,9 +153,9 @@ public final class NodeFitness {
             return;
         }
         Optional<String> principal = step.connections().principal();
-        List<BrokerRegistration> brokers = peers.registered();
+        List<BrokerRegistration> brokers = step.peers().registered();
         Fitness.Node node = new Fitness.Node(
-                settings.nodeId(), !settings.controllerOnly(), hasControllerRole(), ownListeners(), principal);
+                settings.nodeId(), !settings.controllerOnly(), hasControllerRole(), ownListeners(step), principal);
         List<Finding> found = Fitness.of(
                 node, brokers.stream().map(broker -> current(broker, step)).toList());
         found.stream().filter(this::isNew).forEach(this::log);
@@ -187,8 +185,8 @@ public final class NodeFitness {
                 : last;
     }
 
-    private List<Endpoint> ownListeners() {
-        return peers.nodes().stream()
+    private List<Endpoint> ownListeners(ElectionStep step) {
+        return step.peers().nodes().stream()
                 .filter(node -> node.id() == settings.nodeId())
                 .flatMap(node -> node.endpoints().stream())
                 .toList();

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +60,7 @@ final class ActiveTerm {
     private final Term term;
     private final Core core;
     private final LoopPorts ports;
-    private final Peers peers;
+    private final Supplier<Peers> peers;
     private final AvoidedBrokers avoided;
     private final TermClock clock;
     private final CommitQueue commits;
@@ -107,7 +108,7 @@ final class ActiveTerm {
             Term term,
             Core core,
             LoopPorts ports,
-            Peers peers,
+            Supplier<Peers> peers,
             StoredStates storedStates,
             Delays delays,
             TermClock clock,
@@ -155,10 +156,10 @@ final class ActiveTerm {
     /** Passes on the live brokers. Until the cluster is loaded, they only learn who the controller is. */
     void observeBrokers() {
         if (loaded) {
-            add(peers.observation());
+            add(peers.get().observation());
             return;
         }
-        List<BrokerRegistration> live = peers.live();
+        List<BrokerRegistration> live = peers.get().live();
         ports.link().setLiveBrokers(term, live);
         announce(core.controllerAnnouncement(live));
     }
@@ -229,7 +230,7 @@ final class ActiveTerm {
     /** A waiting verdict keeps its place, so that later requests do not count the suspected broker as live. */
     void rollCallAnswered() {
         if (waiting.stream().noneMatch(each -> each.event() instanceof Event.BrokersObserved)) {
-            add(peers.observation());
+            add(peers.get().observation());
         }
     }
 
@@ -247,7 +248,8 @@ final class ActiveTerm {
 
     /** Whether {@link #step} has something to do and may do it now. */
     boolean canStep() {
-        boolean due = commits.hasMore() || (waiting.isEmpty() ? isLogDue() : !peers.awaitsAnswers());
+        boolean due = commits.hasMore()
+                || (waiting.isEmpty() ? isLogDue() : !peers.get().awaitsAnswers());
         return loaded && due && !commits.isFull() && !commits.isHeld();
     }
 
@@ -357,8 +359,8 @@ final class ActiveTerm {
         try {
             // Answers to the roll call may have arrived while the event waited for them.
             Event event = switch (next.event()) {
-                case Event.ClusterLoaded first -> first.withRollCall(peers.rollCall());
-                case Event.BrokersObserved observed -> peers.observation();
+                case Event.ClusterLoaded first -> first.withRollCall(peers.get().rollCall());
+                case Event.BrokersObserved observed -> peers.get().observation();
                 default -> next.event();
             };
             Decision decision = core.step(image, event);

@@ -7,6 +7,7 @@ import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.ClusterImage;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Finds the brokers that one term {@linkplain ClusterImage#avoided avoids} as leaders. Used by the loop only. */
 final class AvoidedBrokers {
@@ -18,12 +19,12 @@ final class AvoidedBrokers {
     static final long CONNECTING_MS = 1_000;
 
     private final LoopPorts ports;
-    private final Peers peers;
+    private final Supplier<Peers> peers;
     private final long electedMs;
 
     private Set<Integer> current = Set.of();
 
-    AvoidedBrokers(LoopPorts ports, Peers peers) {
+    AvoidedBrokers(LoopPorts ports, Supplier<Peers> peers) {
         this.ports = ports;
         this.peers = peers;
         this.electedMs = ports.timers().nowMs();
@@ -39,7 +40,7 @@ final class AvoidedBrokers {
         if (ports.timers().nowMs() - electedMs < CONNECTING_MS) {
             found.removeIf(id -> ports.peers().connectionState(id) != PeerWatch.ConnectionState.FAILED);
         }
-        UnreliablePeers others = peers.unreliable(ports.timers().nowMs());
+        UnreliablePeers others = peers.get().unreliable(ports.timers().nowMs());
         found.addAll(others.cutOff());
         found.addAll(others.flapping());
         // A broker that fails keeps its place. Otherwise a decision about it would precede that on its failure.
@@ -51,6 +52,6 @@ final class AvoidedBrokers {
     }
 
     private boolean hasFailed(int brokerId) {
-        return peers.isSuspected(brokerId) || !peers.isWatched(brokerId);
+        return peers.get().isSuspected(brokerId) || !peers.get().isWatched(brokerId);
     }
 }

@@ -96,10 +96,10 @@ public final class ControllerLoop {
         this.wakeUp = wakeUp;
         this.membership = new Membership(settings, ports.peers().decidesAlone(), false);
         this.detecting = observes ? new Membership(settings, detector.decidesAlone(), true) : membership;
-        this.election = new Election(settings, membership.peers());
+        this.election = new Election(settings);
         this.clock = new TermClock(ports.timers(), metrics, history);
-        this.terms = new TermRunner(settings, ports, membership.peers(), cores, clock, this::after);
-        this.recorder = new VerdictRecorder(given, history, election, List.of(membership.peers(), detecting.peers()));
+        this.terms = new TermRunner(settings, ports, membership::peers, cores, clock, this::after);
+        this.recorder = new VerdictRecorder(given, history, election, List.of(membership, detecting));
         metrics.observe(this::status, inbox::size, () -> isControllerKafka);
     }
 
@@ -291,12 +291,15 @@ public final class ControllerLoop {
 
     private void refreshProtocol() {
         if (election.role() instanceof Role.Active) {
-            election.fitness().lowestProtocol().ifPresent(lowest -> terms.add(new Event.ProtocolObserved(lowest)));
+            election.fitness()
+                    .lowestProtocol(membership.peers())
+                    .ifPresent(lowest -> terms.add(new Event.ProtocolObserved(lowest)));
         }
     }
 
     private void toElection(ElectionEvent event) {
-        List<ElectionEffect> effects = election.step(event, ports.timers().nowMs(), connections());
+        List<ElectionEffect> effects =
+                election.step(event, membership.peers(), ports.timers().nowMs(), connections());
         // This node's broker checks the epoch of a controller's request, which may arrive before the turn ends.
         knownEpoch = election.knownEpoch();
         CoordinationStore store = ports.store();
@@ -313,7 +316,7 @@ public final class ControllerLoop {
                 case ElectionEffect.Resign resign -> store.resign(resign.term());
                 case ElectionEffect.BeginTerm begin -> terms.begin(begin.term());
                 case ElectionEffect.ActivateTerm(StoreEvent.Loaded loaded) ->
-                    terms.activate(loaded, abandoned, election.fitness().lowestProtocol());
+                    terms.activate(loaded, abandoned, election.fitness().lowestProtocol(membership.peers()));
                 case ElectionEffect.ContinueTerm fit -> terms.current().ifPresent(ActiveTerm::observeAvoidedBrokers);
                 case ElectionEffect.EndTerm end -> terms.end(end.reason());
                 case ElectionEffect.Survey(BrokerRegistration broker) -> {

@@ -9,6 +9,7 @@ import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicImage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Removes the registrations of dead brokers, which tells all nodes and tools, and closes the fence of a broker that is
@@ -23,16 +24,16 @@ final class Deregistrations {
     private static final long MAX_DELAY_MS = 15_000;
 
     private final LoopPorts ports;
-    private final Peers peers;
+    private final Supplier<Peers> peers;
     private final Map<PeerWatch.Dead, Long> postponedMs = new HashMap<>();
 
-    Deregistrations(LoopPorts ports, Peers peers) {
+    Deregistrations(LoopPorts ports, Supplier<Peers> peers) {
         this.ports = ports;
         this.peers = peers;
     }
 
     void died(Term term, PeerWatch.Dead dead) {
-        if (peers.knowsKafkaBroker()) {
+        if (peers.get().knowsKafkaBroker()) {
             postponedMs.put(dead, ports.timers().nowMs());
         } else {
             remove(term, dead);
@@ -45,7 +46,7 @@ final class Deregistrations {
             return;
         }
         postponedMs.values().removeIf(sinceMs -> ports.timers().nowMs() - sinceMs > MAX_DELAY_MS);
-        for (PeerWatch.Dead dead : peers.dead()) {
+        for (PeerWatch.Dead dead : peers.get().dead()) {
             if (postponedMs.containsKey(dead) && !sharesIsr(active.image(), dead.brokerId())) {
                 postponedMs.remove(dead);
                 remove(active.term(), dead);

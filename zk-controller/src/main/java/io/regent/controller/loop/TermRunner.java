@@ -14,6 +14,7 @@ import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ProtocolLevel;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,7 @@ final class TermRunner {
 
     private final NodeSettings settings;
     private final LoopPorts ports;
-    private final Peers peers;
+    private final Supplier<Peers> peers;
     private final Core.Factory cores;
     private final TermClock clock;
     private final Delays delays;
@@ -45,7 +46,12 @@ final class TermRunner {
     private long endedTerms;
 
     TermRunner(
-            NodeSettings settings, LoopPorts ports, Peers peers, Core.Factory cores, TermClock clock, Delays delays) {
+            NodeSettings settings,
+            LoopPorts ports,
+            Supplier<Peers> peers,
+            Core.Factory cores,
+            TermClock clock,
+            Delays delays) {
         this.settings = settings;
         this.ports = ports;
         this.peers = peers;
@@ -71,14 +77,14 @@ final class TermRunner {
                 new ActiveTerm(term, cores.of(term), ports, peers, stored, this::afterInTerm, clock, recoveryMs));
         clock.elected(term);
         current.get().observeBrokers();
-        peers.dead().forEach(dead -> judged(new MembershipEffect.Suspected(dead)));
+        peers.get().dead().forEach(dead -> judged(new MembershipEffect.Suspected(dead)));
     }
 
     void activate(StoreEvent.Loaded loaded, AbandonedPartitions abandoned, Optional<ProtocolLevel> protocol) {
         for (String unreadable : loaded.unreadable()) {
             LOG.error("[{}] {}. The controller ignores it until it is repaired.", loaded.term(), unreadable);
         }
-        ClusterImage image = peers.withSuspicions(loaded.image());
+        ClusterImage image = peers.get().withSuspicions(loaded.image());
         clock.loaded(image);
         current.orElseThrow().begin(abandoned.leaveAlone(loaded.term(), image), loaded, producerIdFloor, protocol);
         if (settings.autoRebalance()) {
@@ -129,7 +135,8 @@ final class TermRunner {
                     term,
                     dead.brokerId(),
                     dead.evidence());
-        } else if (verdict instanceof MembershipEffect.Revived(int id, String reason) && !peers.isSuspected(id)) {
+        } else if (verdict instanceof MembershipEffect.Revived(int id, String reason)
+                && !peers.get().isSuspected(id)) {
             TIMELINE.warn("[{}] broker {} is no longer suspected: {}", term, id, reason);
         }
     }

@@ -2,8 +2,8 @@ package io.regent.controller.loop;
 
 import io.regent.controller.core.incident.Sighting;
 import io.regent.controller.election.Election;
+import io.regent.controller.membership.Membership;
 import io.regent.controller.membership.MembershipEffect;
-import io.regent.controller.membership.Peers;
 import io.regent.controller.port.LoopPorts;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.status.TermHistory;
@@ -16,15 +16,15 @@ final class VerdictRecorder {
     private final LoopPorts ports;
     private final TermHistory history;
     private final Election election;
-    private final List<Peers> views;
+    private final List<Membership> memberships;
     private List<BrokerRegistration> lastNodes = List.of();
 
-    /** @param views the state of the membership that acts, and of the one that gets the detector's reports */
-    VerdictRecorder(LoopPorts ports, TermHistory history, Election election, List<Peers> views) {
+    /** @param memberships the membership that acts, and the one that gets the detector's reports */
+    VerdictRecorder(LoopPorts ports, TermHistory history, Election election, List<Membership> memberships) {
         this.ports = ports;
         this.history = history;
         this.election = election;
-        this.views = views;
+        this.memberships = memberships;
     }
 
     void nodesObserved(List<BrokerRegistration> nodes) {
@@ -49,7 +49,7 @@ final class VerdictRecorder {
 
     private void began(Stage stage, PeerWatch.Dead dead, boolean causesFailover) {
         // A late verdict on a former process says nothing about the one that is registered now.
-        if (views.getFirst().isOfLastRegistration(dead)) {
+        if (memberships.getFirst().peers().isOfLastRegistration(dead)) {
             long unseenMs =
                     dead.sign() == PeerWatch.Sign.SILENCE ? ports.peers().unseenSilenceMs() : 0;
             missing(dead.brokerId(), dead.brokerEpoch(), unseenMs);
@@ -61,7 +61,7 @@ final class VerdictRecorder {
     }
 
     private void ended(int nodeId) {
-        if (views.stream().noneMatch(peers -> peers.hasVerdict(nodeId))) {
+        if (memberships.stream().map(Membership::peers).noneMatch(peers -> peers.hasVerdict(nodeId))) {
             saw(new Sighting.Responds(nodeId));
         }
     }

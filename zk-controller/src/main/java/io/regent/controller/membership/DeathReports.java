@@ -2,8 +2,7 @@ package io.regent.controller.membership;
 
 import io.regent.controller.port.PeerWatch;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +32,7 @@ public final class DeathReports {
     private static final long LATER_RECHECK_MS = 1_000;
 
     /** A report that is no verdict yet, by the check that it waits for. */
-    private sealed interface Pending {
+    sealed interface Pending {
         PeerWatch.Dead dead();
     }
 
@@ -41,29 +40,27 @@ public final class DeathReports {
 
     private record AwaitingAnswer(PeerWatch.Dead dead) implements Pending {}
 
-    private final Peers peers;
-    private final RollCalls rollCalls;
     private final boolean decidesAlone;
-    private final Map<Integer, Pending> pending = new TreeMap<>();
 
     /** Answers confirm reports for {@link #RECONNECT_MS} from this time. A later one ends an isolation. */
     private long confirmsFromMs = Long.MIN_VALUE;
 
-    DeathReports(Peers peers, RollCalls rollCalls, boolean decidesAlone) {
-        this.peers = peers;
-        this.rollCalls = rollCalls;
+    DeathReports(boolean decidesAlone) {
         this.decidesAlone = decidesAlone;
     }
 
     void died(PeerWatch.Dead dead, MembershipStep step) {
-        pending.put(dead.brokerId(), new AwaitingClose(dead));
-        checkConnection(dead, step.nowMs(), step);
+        if (step.peers().isWatched(dead)) {
+            step.update(dead.brokerId(), peer -> peer.reported(new AwaitingClose(dead)));
+            checkConnection(dead, step.nowMs(), step);
+        }
     }
 
     void checkConnection(PeerWatch.Dead dead, long reportedMs, MembershipStep step) {
-        if (!(pending.get(dead.brokerId()) instanceof AwaitingClose report
-                && report.dead().equals(dead)
-                && peers.isWatched(dead))) {
+        if (reportOn(dead.brokerId(), step)
+                .filter(report ->
+                        report instanceof AwaitingClose && report.dead().equals(dead))
+                .isEmpty()) {
             return;
         }
         if (dead.sign() == PeerWatch.Sign.CLOSED_CONNECTIONS
@@ -72,14 +69,14 @@ public final class DeathReports {
             step.after(delayMs, new MembershipEvent.ConnectionCheckDue(dead, reportedMs));
             return;
         }
-        rollCalls.begin(step);
+        RollCalls.begin(step);
         // A hung peer's host has accepted a connection, which shows that this node's network works. An accusation
         // would not do, since a node whose disk or request handlers hang still objects.
         if ((decidesAlone || dead.sign() == PeerWatch.Sign.MISSED_HEARTBEATS)
-                && peers.nodes().size() <= 2) {
-            confirm(dead, /* isUnopposed= */ false, step);
+                && step.peers().nodes().size() <= 2) {
+            confirm(dead, Peer.Confirmation.NONE_NEEDED, step);
         } else {
-            pending.put(dead.brokerId(), new AwaitingAnswer(dead));
+            step.update(dead.brokerId(), peer -> peer.reported(new AwaitingAnswer(dead)));
             confirmsFromMs = Math.max(confirmsFromMs, step.nowMs());
             step.after(RECONNECT_MS, new MembershipEvent.ConfirmationDue(dead));
         }
@@ -87,11 +84,15 @@ public final class DeathReports {
 
     /** Records an answer to a roll call, and confirms the reports that have waited for it. */
     void answered(PeerWatch.Answered answer, MembershipStep step) {
-        if (!rollCalls.answered(answer) || step.nowMs() < confirmsFromMs) {
+        if (!step.peers().rollCalls().counts(answer)) {
+            return;
+        }
+        step.update(answer.brokerId(), peer -> peer.answered(answer));
+        if (step.nowMs() < confirmsFromMs) {
             return;
         }
         if (step.nowMs() < confirmsFromMs + RECONNECT_MS) {
-            awaitingAnswer().forEach(dead -> confirm(dead, /* isUnopposed= */ false, step));
+            awaitingAnswer(step).forEach(dead -> confirm(dead, Peer.Confirmation.ROLL_CALL, step));
         } else {
             awaitOtherPeers(step);
         }
@@ -99,50 +100,55 @@ public final class DeathReports {
 
     /** Turns to ZooKeeper with the reports that the latest roll call has not confirmed in time. */
     void accuse(MembershipStep step) {
-        if (!rollCalls.isRecent() && !awaitingAnswer().isEmpty()) {
-            step.add(new MembershipEffect.Accuse(awaitingAnswer()));
+        if (!step.peers().rollCalls().isRecent() && !awaitingAnswer(step).isEmpty()) {
+            step.add(new MembershipEffect.Accuse(awaitingAnswer(step)));
         }
     }
 
     /** A report that has come since the accusation leads to another one, which decides on all of them. */
     void unopposed(List<PeerWatch.Dead> accused, MembershipStep step) {
-        if (accused.containsAll(awaitingAnswer())) {
-            awaitingAnswer().forEach(dead -> confirm(dead, /* isUnopposed= */ true, step));
+        if (accused.containsAll(awaitingAnswer(step))) {
+            awaitingAnswer(step).forEach(dead -> confirm(dead, Peer.Confirmation.ACCUSATION, step));
         }
     }
 
-    private void confirm(PeerWatch.Dead dead, boolean isUnopposed, MembershipStep step) {
-        pending.remove(dead.brokerId());
-        peers.died(dead, isUnopposed);
+    private void confirm(PeerWatch.Dead dead, Peer.Confirmation confirmation, MembershipStep step) {
+        step.update(dead.brokerId(), peer -> peer.died(new Peer.Death(dead, confirmation)));
         step.add(new MembershipEffect.Suspected(dead));
     }
 
     void revived(PeerWatch.Revived revived, MembershipStep step) {
-        if (pending.remove(revived.brokerId()) instanceof AwaitingAnswer) {
+        Optional<Pending> dropped = reportOn(revived.brokerId(), step);
+        step.update(revived.brokerId(), peer -> peer.revived(revived.brokerEpoch()));
+        if (dropped.filter(AwaitingAnswer.class::isInstance).isPresent()) {
             awaitOtherPeers(step);
         }
-        peers.revived(revived);
         step.add(new MembershipEffect.Revived(revived.brokerId(), "it is responding"));
     }
 
     /** This node's own way may just have returned, so the reported peers get time to respond too. */
     private void awaitOtherPeers(MembershipStep step) {
-        if (!awaitingAnswer().isEmpty()) {
+        if (!awaitingAnswer(step).isEmpty()) {
             confirmsFromMs = step.nowMs() + RECONNECT_MS;
             step.after(RECONNECT_MS, new MembershipEvent.RollCallDue());
         }
     }
 
-    private List<PeerWatch.Dead> awaitingAnswer() {
-        pending.values().removeIf(report -> !peers.isWatched(report.dead()));
-        return pending.values().stream()
+    private static Optional<Pending> reportOn(int nodeId, MembershipStep step) {
+        return step.peers().peer(nodeId).flatMap(Peer::report);
+    }
+
+    private static List<PeerWatch.Dead> awaitingAnswer(MembershipStep step) {
+        return step.peers()
+                .all()
+                .flatMap(peer -> peer.report().stream())
                 .filter(AwaitingAnswer.class::isInstance)
                 .map(Pending::dead)
                 .toList();
     }
 
-    void warnIfUnconfirmed(PeerWatch.Dead dead) {
-        if (awaitingAnswer().contains(dead)) {
+    void warnIfUnconfirmed(PeerWatch.Dead dead, MembershipStep step) {
+        if (awaitingAnswer(step).contains(dead)) {
             LOG.warn(
                     "Node {} appears to be dead, but no other node confirms that this node's own network works."
                             + " It keeps its roles until another node responds or its ZooKeeper session ends.",

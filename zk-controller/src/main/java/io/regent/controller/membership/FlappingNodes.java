@@ -1,15 +1,6 @@
 package io.regent.controller.membership;
 
-import static io.regent.common.Invariant.check;
-
 import io.regent.controller.port.PeerWatch;
-import io.regent.metadata.BrokerRegistration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,68 +22,59 @@ public final class FlappingNodes {
     /** A node that has worked for this long starts over. */
     public static final long FORGET_MS = 300_000;
 
-    /** In both states, {@code waitMs} is the wait that follows the latest verdict; 0 after the first. */
-    private sealed interface History {}
+    /** The verdicts on one process. {@code waitMs} is the wait that follows the latest verdict; 0 after the first. */
+    sealed interface History {
+        /** Whether the wait is not over. */
+        default boolean isWaiting(long nowMs) {
+            return this instanceof Back back
+                    ? nowMs - back.sinceMs() < back.waitMs()
+                    : this instanceof Down down && down.waitMs() > 0;
+        }
+
+        /** Whether a node can have this history. A steady process may be suspected for its predecessor's death. */
+        default boolean agreesWith(boolean isSuspected) {
+            return this instanceof Steady || this instanceof Down == isSuspected;
+        }
+    }
+
+    record Steady() implements History {}
 
     private record Down(long waitMs) implements History {}
 
     private record Back(long waitMs, long sinceMs) implements History {}
 
-    private final Map<Integer, History> histories = new HashMap<>();
+    private FlappingNodes() {}
 
-    /** The timestamp of each node's registration, which is the same for all registrations of one process. */
-    private final Map<Integer, Long> processes = new HashMap<>();
-
-    /** Counts the verdicts of a step. A restart ends the wait, so the deaths of different processes do not add up. */
-    void update(Peers peers, MembershipStep step) {
-        histories.keySet().removeIf(id -> !peers.isWatched(id));
-        for (BrokerRegistration node : peers.nodes()) {
-            if (!Objects.equals(processes.put(node.id(), node.timestampMs()), node.timestampMs())) {
-                histories.remove(node.id());
+    /** Counts the verdicts of a step. */
+    static void update(MembershipStep step) {
+        for (MembershipEffect effect : step.effects()) {
+            if (effect instanceof MembershipEffect.Suspected(PeerWatch.Dead dead)) {
+                step.update(dead.brokerId(), peer -> peer.withHistory(suspected(peer.history(), step.nowMs())));
+            } else if (effect instanceof MembershipEffect.Revived revived) {
+                step.peers().peer(revived.nodeId()).ifPresent(peer -> revived(peer, step));
             }
         }
-        for (MembershipEffect effect : List.copyOf(step.effects())) {
-            if (effect instanceof MembershipEffect.Suspected verdict) {
-                suspected(verdict.dead(), step.nowMs());
-            } else if (effect instanceof MembershipEffect.Revived revived && !peers.isSuspected(revived.nodeId())) {
-                revived(revived.nodeId(), step);
-            }
-        }
-        histories.forEach((id, history) ->
-                check(history instanceof Down == peers.isSuspected(id), "node %s is wrongly %s", id, history));
     }
 
-    private void suspected(PeerWatch.Dead dead, long nowMs) {
-        History before = histories.get(dead.brokerId());
+    private static History suspected(History before, long nowMs) {
         if (before instanceof Back back && nowMs - back.sinceMs() <= FORGET_MS) {
-            histories.put(dead.brokerId(), new Down(Math.clamp(2 * back.waitMs(), FIRST_WAIT_MS, MAX_WAIT_MS)));
-        } else if (!(before instanceof Down)) {
-            histories.put(dead.brokerId(), new Down(0));
+            return new Down(Math.clamp(2 * back.waitMs(), FIRST_WAIT_MS, MAX_WAIT_MS));
         }
+        return before instanceof Down ? before : new Down(0);
     }
 
-    private void revived(int nodeId, MembershipStep step) {
-        if (!(histories.get(nodeId) instanceof Down history)) {
+    private static void revived(Peer peer, MembershipStep step) {
+        if (peer.isSuspected() || !(peer.history() instanceof Down history)) {
             return;
         }
-        histories.put(nodeId, new Back(history.waitMs(), step.nowMs()));
+        step.update(step.peers().withPeer(peer.withHistory(new Back(history.waitMs(), step.nowMs()))));
         if (history.waitMs() > 0) {
             LOG.warn(
                     "Node {} has hung or been silent repeatedly. It stays out of ISRs and leadership for {} s, except where"
                             + " too few replicas are in sync.",
-                    nodeId,
+                    peer.id(),
                     history.waitMs() / 1_000);
             step.after(history.waitMs(), new MembershipEvent.FlappingWaitEnded());
         }
-    }
-
-    /** The nodes whose wait is not over. */
-    Set<Integer> waiting(long nowMs) {
-        return histories.keySet().stream()
-                .filter(id -> switch (histories.get(id)) {
-                    case Down down -> down.waitMs() > 0;
-                    case Back back -> nowMs - back.sinceMs() < back.waitMs();
-                })
-                .collect(Collectors.toUnmodifiableSet());
     }
 }

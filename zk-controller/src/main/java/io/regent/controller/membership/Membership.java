@@ -5,8 +5,8 @@ import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.StoreEvent;
 import io.regent.controller.status.Replaceability;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Decides which nodes are alive. Only {@link #step} changes its state, so the same inputs always have the same effects.
@@ -30,46 +30,44 @@ import java.util.List;
  */
 public final class Membership {
     private final boolean isObserver;
-    private final RollCalls rollCalls;
-    private final FlappingNodes flapping = new FlappingNodes();
-    private final Peers peers;
     private final DeathReports deaths;
     private final SilentNodes silentNodes;
+    private Peers peers;
     private int controllerId = Replaceability.NO_CONTROLLER;
     private Replaceability replaceability = Replaceability.UNKNOWN;
 
     /** @param isObserver whether the verdicts are only recorded. The reports of other observers then count too */
     public Membership(NodeSettings settings, boolean decidesAlone, boolean isObserver) {
         this.isObserver = isObserver;
-        this.rollCalls = new RollCalls(settings.nodeId());
-        this.peers = new Peers(settings.nodeId(), rollCalls, flapping);
-        this.deaths = new DeathReports(peers, rollCalls, decidesAlone);
-        this.silentNodes = new SilentNodes(settings, peers, rollCalls);
+        this.peers = new Peers(settings.nodeId());
+        this.deaths = new DeathReports(decidesAlone);
+        this.silentNodes = new SilentNodes(settings);
     }
 
-    /** A view of the state after the latest step. Other packages can only read it. */
+    /** The state after the latest step. Later steps do not change the returned value. */
     public Peers peers() {
         return peers;
     }
 
     /** Applies the event, and returns its effects in order. Throws if an invariant is broken. */
     public List<MembershipEffect> step(MembershipEvent event, long nowMs, Connections connections) {
-        MembershipStep step = new MembershipStep(nowMs, connections, new ArrayList<>());
+        MembershipStep step = new MembershipStep(peers, nowMs, connections);
         switch (event) {
             case MembershipEvent.Stored stored -> stored(stored.event(), step);
             case MembershipEvent.Reported reported -> reported(reported.report(), step);
             case MembershipEvent.ConnectionCheckDue due -> deaths.checkConnection(due.dead(), due.reportedMs(), step);
-            case MembershipEvent.ConfirmationDue due -> deaths.warnIfUnconfirmed(due.dead());
-            case MembershipEvent.RollCallDue due -> rollCalls.begin(step);
+            case MembershipEvent.ConfirmationDue due -> deaths.warnIfUnconfirmed(due.dead(), step);
+            case MembershipEvent.RollCallDue due -> RollCalls.begin(step);
             case MembershipEvent.RollCallTimedOut timeout -> {
-                rollCalls.timedOut(timeout.number());
+                step.update(peers.withRollCalls(peers.rollCalls().afterTimeout(timeout.number())));
                 deaths.accuse(step);
             }
             case MembershipEvent.FlappingWaitEnded ended -> {}
         }
         if (!isObserver) {
-            flapping.update(peers, step);
+            FlappingNodes.update(step);
         }
+        peers = step.peers();
         peers.checkInvariants();
         return step.effects();
     }
@@ -85,24 +83,31 @@ public final class Membership {
 
     private void stored(StoreEvent.ForMembership event, MembershipStep step) {
         switch (event) {
-            case StoreEvent.BrokersObserved observed -> {
-                peers.brokersObserved(observed, step);
-                silentNodes.registrationsChanged(step);
-            }
-            case StoreEvent.ControllerOnlyNodesObserved observed -> {
-                peers.controllerOnlyNodesObserved(observed.controllers(), step);
-                silentNodes.registrationsChanged(step);
-            }
+            case StoreEvent.BrokersObserved observed ->
+                registered(peers.registrations().withBrokers(observed), step);
+            case StoreEvent.ControllerOnlyNodesObserved observed ->
+                registered(peers.registrations().withControllerOnlyNodes(observed.controllers()), step);
             case StoreEvent.Unopposed accused -> deaths.unopposed(accused.reports(), step);
             case StoreEvent.SilenceObserved observed ->
                 silentNodes.observed(isObserver ? observed.withObservers() : observed.reports(), step);
             case StoreEvent.ControllerObserved observed ->
                 controllerId = observed.owner().orElse(Replaceability.NO_CONTROLLER);
         }
-        Replaceability now = peers.replaceability(controllerId);
+        Replaceability now = step.peers().replaceability(controllerId);
         if (!isObserver && !now.equals(replaceability)) {
             replaceability = now;
             step.add(new MembershipEffect.ReplaceabilityChanged(now));
         }
+    }
+
+    private void registered(Registrations now, MembershipStep step) {
+        // A registration that a controller has removed is a verdict too.
+        Set<Integer> before = peers.registrations().deregistered();
+        if (now.deregistered().stream().anyMatch(id -> !before.contains(id) && !peers.isSuspected(id))) {
+            RollCalls.begin(step);
+        }
+        step.update(step.peers().withRegistrations(now));
+        step.add(new MembershipEffect.Watch(step.peers().nodes()));
+        silentNodes.registrationsChanged(step);
     }
 }

@@ -37,6 +37,6 @@ public sealed interface MembershipEffect {
 
     record Reachable(int nodeId) implements Verdict {}
 
-    /** The witnesses' verdict against this node itself has begun or ended. It precedes the step's other verdicts. */
+    /** The witnesses' verdict against this node itself has begun or ended. */
     record OwnVerdict(boolean suspected) implements Verdict {}
 }

@@ -5,7 +5,6 @@ import static io.regent.common.Invariant.check;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
-import io.regent.controller.port.StoreEvent;
 import io.regent.controller.status.Replaceability;
 import io.regent.controller.status.Replaceability.ControllerKind;
 import io.regent.controller.status.UnreliablePeers;
@@ -14,18 +13,19 @@ import io.regent.metadata.ClusterImage;
 import io.regent.metadata.ImageEditor;
 import io.regent.metadata.RollCall;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Knows which nodes have a ZooKeeper session, and which of them are suspected.
+ * Which nodes have a ZooKeeper session, and which of them are suspected, after one step of {@link Membership}.
+ * Immutable.
  *
  * <p>A suspicion belongs to a node, not to one of its registrations. The suspicion ends when the node responds or is
  * gone. A node is gone when it has neither a registration nor a tag.
@@ -33,133 +33,127 @@ import java.util.stream.Stream;
 public final class Peers {
 
     private final int ownId;
+    private final Registrations registrations;
+    /** The nodes that are not gone, by id. */
+    private final SortedMap<Integer, Peer> watched;
+
     private final RollCalls rollCalls;
-    private final FlappingNodes flapping;
-    /** The last registration of each node that is not gone. */
-    private final Map<Integer, BrokerRegistration> watched = new TreeMap<>();
-    /** For each watched node, the broker epoch since which it has been watched without a break. */
-    private final Map<Integer, Long> firstEpochs = new HashMap<>();
-    /** The deaths that this node has detected itself, by node id. */
-    private final Map<Integer, PeerWatch.Dead> deaths = new TreeMap<>();
-    /** Whether the latest death of each node rests on an accusation. */
-    private final Map<Integer, Boolean> unopposed = new HashMap<>();
+    private final SilenceReports reports;
+    private final Set<Integer> witnessesAgainstThis;
 
-    /** The witnesses' verdicts on other nodes, by node id. */
-    private final Map<Integer, Silence> silences = new TreeMap<>();
+    Peers(int ownId) {
+        this(ownId, Registrations.UNKNOWN, new TreeMap<>(), RollCalls.NONE, SilenceReports.NONE, Set.of());
+    }
 
-    /** The brokers whose last registration had no tag. */
-    private final Set<Integer> kafkaBrokers = new TreeSet<>();
-
-    private boolean knowsBrokers;
-    private List<BrokerRegistration> brokers = List.of();
-    private Set<Integer> deregistered = Set.of();
-    private List<BrokerRegistration> controllerOnlyNodes = List.of();
-    private SilenceReports reports = SilenceReports.NONE;
-    private Set<Integer> witnessesAgainstThis = Set.of();
-
-    private record Silence(PeerWatch.Dead dead, Set<Integer> witnesses, Standing standing) {}
-
-    Peers(int ownId, RollCalls rollCalls, FlappingNodes flapping) {
+    private Peers(
+            int ownId,
+            Registrations registrations,
+            SortedMap<Integer, Peer> watched,
+            RollCalls rollCalls,
+            SilenceReports reports,
+            Set<Integer> witnessesAgainstThis) {
         this.ownId = ownId;
+        this.registrations = registrations;
+        this.watched = watched;
         this.rollCalls = rollCalls;
-        this.flapping = flapping;
+        this.reports = reports;
+        this.witnessesAgainstThis = witnessesAgainstThis;
     }
 
-    void brokersObserved(StoreEvent.BrokersObserved observed, MembershipStep step) {
-        // A registration that a controller has removed is a verdict too.
-        if (observed.deregistered().stream().anyMatch(id -> !deregistered.contains(id) && !isSuspected(id))) {
-            rollCalls.begin(step);
+    /** Watches the registered nodes, and forgets those that are gone. */
+    Peers withRegistrations(Registrations now) {
+        SortedMap<Integer, Peer> next = new TreeMap<>(watched);
+        next.keySet().retainAll(now.deregistered());
+        now.byId()
+                .forEach((id, node) ->
+                        next.put(id, isWatched(id) ? watched.get(id).registered(node) : Peer.of(node)));
+        return new Peers(ownId, now, next, rollCalls, reports, witnessesAgainstThis);
+    }
+
+    Peers withPeer(Peer peer) {
+        // Every report has all nodes judged again, and few of them change.
+        if (peer.equals(watched.get(peer.id()))) {
+            return this;
         }
-        brokers = observed.brokers();
-        deregistered = observed.deregistered();
-        knowsBrokers = true;
-        for (BrokerRegistration broker : brokers) {
-            if (broker.tag().isEmpty()) {
-                kafkaBrokers.add(broker.id());
-            } else {
-                kafkaBrokers.remove(broker.id());
-            }
-        }
-        observed(step);
+        SortedMap<Integer, Peer> next = new TreeMap<>(watched);
+        next.put(peer.id(), peer);
+        return new Peers(ownId, registrations, next, rollCalls, reports, witnessesAgainstThis);
     }
 
-    void controllerOnlyNodesObserved(List<BrokerRegistration> registered, MembershipStep step) {
-        controllerOnlyNodes = registered;
-        observed(step);
+    Peers withRollCalls(RollCalls now) {
+        return new Peers(ownId, registrations, watched, now, reports, witnessesAgainstThis);
     }
 
-    private void observed(MembershipStep step) {
-        watched.keySet().retainAll(deregistered);
-        Stream.concat(brokers.stream(), controllerOnlyNodes.stream()).forEach(node -> {
-            watched.put(node.id(), node);
-            firstEpochs.putIfAbsent(node.id(), node.epoch());
+    Peers withReports(SilenceReports now) {
+        return new Peers(ownId, registrations, watched, rollCalls, now, now.verdict(ownId, witnessesAgainstThis));
+    }
+
+    Registrations registrations() {
+        return registrations;
+    }
+
+    RollCalls rollCalls() {
+        return rollCalls;
+    }
+
+    Optional<Peer> peer(int nodeId) {
+        return Optional.ofNullable(watched.get(nodeId));
+    }
+
+    Stream<Peer> all() {
+        return watched.values().stream();
+    }
+
+    private boolean is(int nodeId, Predicate<Peer> condition) {
+        return peer(nodeId).filter(condition).isPresent();
+    }
+
+    private Set<Integer> idsOf(Predicate<Peer> condition) {
+        return all().filter(condition).map(Peer::id).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Checks that every verdict can end: its node is watched, and the witnesses that it rests on still report it. */
+    void checkInvariants() {
+        watched.forEach((id, peer) -> {
+            peer.death().map(Peer.Death::dead).ifPresent(dead -> {
+                check(isWatched(dead) && dead.sign() != PeerWatch.Sign.SILENCE, "no detector would revoke %s", dead);
+            });
+            peer.silence().ifPresent(silence -> {
+                check(id != ownId && isOfLastRegistration(silence.dead()), "%s is about no peer", silence);
+                check(reports.reportersOf(id).containsAll(silence.witnesses()), "%s outlasts its reports", silence);
+            });
+            check(peer.history().agreesWith(peer.isSuspected()), "node %s is wrongly %s", id, peer.history());
         });
-        firstEpochs.keySet().retainAll(watched.keySet());
-        deaths.keySet().retainAll(watched.keySet());
-        silences.keySet().retainAll(watched.keySet());
-        step.add(new MembershipEffect.Watch(nodes()));
-    }
-
-    void reportsObserved(SilenceReports now) {
-        reports = now;
-        witnessesAgainstThis = now.verdict(ownId, witnessesAgainstThis);
-    }
-
-    void died(PeerWatch.Dead dead, boolean isUnopposed) {
-        deaths.put(dead.brokerId(), dead);
-        unopposed.put(dead.brokerId(), isUnopposed);
     }
 
     /** Whether the node is missing in ZooKeeper too, so that this node's own network is not to blame. */
     public boolean hasFailedToObject(int nodeId) {
-        return deaths.containsKey(nodeId) && unopposed.get(nodeId) && isOfLastRegistration(deaths.get(nodeId));
-    }
-
-    /** Records that a peer has responded to this node. The witnesses may still report that peer as silent. */
-    void revived(PeerWatch.Revived revived) {
-        deaths.computeIfPresent(
-                revived.brokerId(), (id, dead) -> dead.brokerEpoch() <= revived.brokerEpoch() ? null : dead);
-    }
-
-    void silent(PeerWatch.Dead dead, Set<Integer> witnesses, Standing standing) {
-        silences.put(dead.brokerId(), new Silence(dead, witnesses, standing));
-    }
-
-    void silenceEnded(int nodeId) {
-        silences.remove(nodeId);
-    }
-
-    /** Every verdict must be able to end: its node is watched, and the witnesses that it rests on still report it. */
-    void checkInvariants() {
-        for (PeerWatch.Dead dead : deaths.values()) {
-            check(isWatched(dead) && dead.sign() != PeerWatch.Sign.SILENCE, "no detector would revoke %s", dead);
-        }
-        silences.forEach((id, silence) -> {
-            check(id != ownId && isOfLastRegistration(silence.dead()), "%s is about no peer", silence);
-            check(reports.reportersOf(id).containsAll(silence.witnesses()), "%s outlasts its reports", silence);
-        });
+        return peer(nodeId)
+                .flatMap(Peer::currentDeath)
+                .filter(death -> death.confirmation() == Peer.Confirmation.ACCUSATION)
+                .isPresent();
     }
 
     /** Whether the registrations have been read. */
     public boolean knowsBrokers() {
-        return knowsBrokers;
+        return registrations.knowsBrokers();
     }
 
     /** All registered brokers, suspected or not. */
     public List<BrokerRegistration> registered() {
-        return brokers;
+        return registrations.brokers();
     }
 
     /**
      * Whether a broker of Apache Kafka is registered, or has been since this node started and may return at any time.
      */
     public boolean knowsKafkaBroker() {
-        return !kafkaBrokers.isEmpty();
+        return !registrations.kafkaBrokers().isEmpty();
     }
 
     /** The last registrations of all nodes that are not gone, in the order of their ids. */
     public List<BrokerRegistration> nodes() {
-        return List.copyOf(watched.values());
+        return all().map(Peer::registration).toList();
     }
 
     /** Whether the node was seen registered, and is not gone. */
@@ -172,11 +166,11 @@ public final class Peers {
      * since, because the watch would never revoke such a report.
      */
     boolean isWatched(PeerWatch.Dead dead) {
-        return dead.brokerEpoch() >= firstEpochs.getOrDefault(dead.brokerId(), Long.MAX_VALUE);
+        return is(dead.brokerId(), peer -> dead.brokerEpoch() >= peer.firstEpoch());
     }
 
     public boolean isSuspected(int nodeId) {
-        return deaths.containsKey(nodeId) || standing(nodeId).isSuspected();
+        return is(nodeId, Peer::isSuspected);
     }
 
     /** Whether the node is suspected or unreachable. */
@@ -186,15 +180,15 @@ public final class Peers {
 
     /** The registered brokers without the suspected ones. */
     public List<BrokerRegistration> live() {
-        return brokers.stream().filter(broker -> !isSuspected(broker.id())).toList();
+        return registered().stream().filter(broker -> !isSuspected(broker.id())).toList();
     }
 
     /** An event with the live, the suspected and the unreachable brokers. */
     public Event.BrokersObserved observation() {
         return new Event.BrokersObserved(
                 live(),
-                suspected(brokers),
-                brokers.stream().filter(broker -> isSuspected(broker.id())).toList(),
+                suspected(registered()),
+                registered().stream().filter(broker -> isSuspected(broker.id())).toList(),
                 unreachable(),
                 rollCall());
     }
@@ -210,24 +204,32 @@ public final class Peers {
                         .map(PeerWatch.Dead::brokerId)
                         .collect(Collectors.toSet()),
                 live().stream()
-                        .filter(rollCalls::hasAnswered)
+                        .filter(this::hasAnswered)
                         .map(BrokerRegistration::id)
                         .collect(Collectors.toSet()));
+    }
+
+    private boolean hasAnswered(BrokerRegistration node) {
+        return node.id() == ownId
+                || peer(node.id())
+                        .flatMap(Peer::answer)
+                        .filter(answer -> rollCalls.counts(answer) && answer.brokerEpoch() == node.epoch())
+                        .isPresent();
     }
 
     /** Whether decisions should wait, because answers to the roll call are expected at any moment. */
     public boolean awaitsAnswers() {
         return rollCalls.isRecent()
-                && live().stream().anyMatch(broker -> !rollCalls.hasAnswered(broker) && !isUnreachable(broker.id()));
+                && live().stream().anyMatch(broker -> !hasAnswered(broker) && !isUnreachable(broker.id()));
     }
 
     /** The brokers that are neither live nor gone. */
     public Set<Integer> suspected() {
-        return suspected(brokers);
+        return suspected(registered());
     }
 
     private Set<Integer> suspected(Collection<BrokerRegistration> registered) {
-        Set<Integer> ids = new TreeSet<>(deregistered);
+        Set<Integer> ids = new TreeSet<>(registrations.deregistered());
         for (BrokerRegistration broker : registered) {
             if (isSuspected(broker.id())) {
                 ids.add(broker.id());
@@ -250,7 +252,7 @@ public final class Peers {
 
     /** The nodes that work only in part. */
     public UnreliablePeers unreliable(long nowMs) {
-        return new UnreliablePeers(cuts().cutOff(), flapping.waiting(nowMs));
+        return new UnreliablePeers(cuts().cutOff(), idsOf(peer -> peer.history().isWaiting(nowMs)));
     }
 
     public PartialCuts cuts() {
@@ -267,40 +269,33 @@ public final class Peers {
 
     /** The witnesses' verdict against another node, if there is one. */
     public Optional<PeerWatch.Dead> silenceOf(int nodeId) {
-        return Optional.ofNullable(silences.get(nodeId)).map(Silence::dead);
-    }
-
-    Set<Integer> witnessesAgainst(int nodeId) {
-        return silences.containsKey(nodeId) ? silences.get(nodeId).witnesses() : Set.of();
-    }
-
-    Standing standing(int nodeId) {
-        return silences.containsKey(nodeId) ? silences.get(nodeId).standing() : Standing.HEARD;
+        return peer(nodeId).flatMap(Peer::silence).map(Peer.Silence::dead);
     }
 
     private boolean isUnreachable(int nodeId) {
-        return standing(nodeId).isUnreachable();
+        return is(nodeId, peer -> peer.standing().isUnreachable());
     }
 
     private Set<Integer> unreachable() {
-        return silences.keySet().stream().filter(this::isUnreachable).collect(Collectors.toCollection(TreeSet::new));
+        return idsOf(peer -> peer.standing().isUnreachable());
     }
 
     /** The deaths that this node has found itself, of nodes that have not registered again since. */
     public List<PeerWatch.Dead> dead() {
-        return deaths.values().stream().filter(this::isOfLastRegistration).toList();
+        return all().flatMap(peer -> peer.currentDeath().stream())
+                .map(Peer.Death::dead)
+                .toList();
     }
 
     public boolean isOfLastRegistration(PeerWatch.Dead dead) {
-        BrokerRegistration last = watched.get(dead.brokerId());
-        return last != null && last.epoch() == dead.brokerEpoch();
+        return is(dead.brokerId(), peer -> peer.registration().epoch() == dead.brokerEpoch());
     }
 
     /** Deaths that only this node has found do not count: behind a cut, it misses brokers that others can elect. */
     Replaceability replaceability(int controllerId) {
-        Set<Integer> others = brokers.stream()
+        Set<Integer> others = registered().stream()
                 .map(BrokerRegistration::id)
-                .filter(id -> id != ownId && !silences.containsKey(id))
+                .filter(id -> id != ownId && silenceOf(id).isEmpty())
                 .collect(Collectors.toSet());
         return new Replaceability(isThisNodeSuspected(), kindOf(controllerId), others);
     }
@@ -309,7 +304,7 @@ public final class Peers {
         if (controllerId == ownId) {
             return ControllerKind.THIS_NODE;
         }
-        if (brokers.stream()
+        if (registered().stream()
                 .anyMatch(broker -> broker.id() == controllerId && broker.tag().isEmpty())) {
             return ControllerKind.KAFKA;
         }

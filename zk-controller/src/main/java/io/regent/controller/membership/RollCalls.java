@@ -3,15 +3,15 @@ package io.regent.controller.membership;
 import static io.regent.common.Invariant.check;
 
 import io.regent.controller.port.PeerWatch;
-import io.regent.metadata.BrokerRegistration;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Finds out which nodes are still alive after a death or a silence was found. Standbys call the roll too, so that the
- * answers arrive while one of them is being elected.
+ * answers arrive while one of them is being elected. Each answer is kept in its {@link Peer}.
+ *
+ * @param latest the number of the latest roll call
+ * @param timedOut the highest number whose wait is over
  */
-public final class RollCalls {
+public record RollCalls(long latest, long timedOut) {
 
     /**
      * How long decisions wait for the answers, so that a partition's leader and ISR change in one commit. A later
@@ -19,41 +19,25 @@ public final class RollCalls {
      */
     public static final long MAX_WAIT_MS = 50;
 
-    private final int nodeId;
-
-    /** The broker epoch of each node that has answered the latest roll call. */
-    private final Map<Integer, Long> answers = new HashMap<>();
-
-    private long latest;
-    private long timedOut;
-
-    RollCalls(int nodeId) {
-        this.nodeId = nodeId;
-    }
+    static final RollCalls NONE = new RollCalls(0, 0);
 
     /** Begins a roll call. The answers to earlier ones no longer count. */
-    void begin(MembershipStep step) {
-        latest++;
-        answers.clear();
-        step.add(new MembershipEffect.CallRoll(latest));
-        step.after(MAX_WAIT_MS, new MembershipEvent.RollCallTimedOut(latest));
+    static void begin(MembershipStep step) {
+        RollCalls before = step.peers().rollCalls();
+        long number = before.latest + 1;
+        step.update(step.peers().withRollCalls(new RollCalls(number, before.timedOut)));
+        step.add(new MembershipEffect.CallRoll(number));
+        step.after(MAX_WAIT_MS, new MembershipEvent.RollCallTimedOut(number));
     }
 
-    void timedOut(long number) {
+    RollCalls afterTimeout(long number) {
         check(number <= latest, "roll call %s has timed out before it began", number);
-        timedOut = Math.max(timedOut, number);
+        return new RollCalls(latest, Math.max(timedOut, number));
     }
 
-    /** Records an answer, and returns whether it belongs to the latest roll call. */
-    boolean answered(PeerWatch.Answered answer) {
-        if (answer.number() == latest) {
-            answers.merge(answer.brokerId(), answer.brokerEpoch(), Math::max);
-        }
+    /** Whether the answer belongs to the latest roll call. */
+    boolean counts(PeerWatch.Answered answer) {
         return answer.number() == latest;
-    }
-
-    boolean hasAnswered(BrokerRegistration node) {
-        return node.id() == nodeId || answers.getOrDefault(node.id(), Long.MIN_VALUE) == node.epoch();
     }
 
     /** Whether the latest roll call began less than {@link #MAX_WAIT_MS} ago. */

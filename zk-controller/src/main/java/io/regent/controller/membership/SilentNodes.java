@@ -4,6 +4,7 @@ import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
 import io.regent.metadata.BrokerRegistration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -17,15 +18,11 @@ import java.util.stream.Collectors;
  */
 final class SilentNodes {
     private final NodeSettings settings;
-    private final Peers peers;
-    private final RollCalls rollCalls;
     private Set<PeerWatch.Silent> silentToThis = Set.of();
     private Set<PeerWatch.Silent> reported = Set.of();
 
-    SilentNodes(NodeSettings settings, Peers peers, RollCalls rollCalls) {
+    SilentNodes(NodeSettings settings) {
         this.settings = settings;
-        this.peers = peers;
-        this.rollCalls = rollCalls;
     }
 
     /** Reports the nodes that do not respond to this node. */
@@ -41,7 +38,7 @@ final class SilentNodes {
 
     private void report(MembershipStep step) {
         Set<PeerWatch.Silent> now = silentToThis.stream()
-                .filter(node -> peers.isWatched(node.brokerId()))
+                .filter(node -> step.peers().isWatched(node.brokerId()))
                 .collect(Collectors.toSet());
         if (!now.equals(reported)) {
             reported = now;
@@ -51,27 +48,27 @@ final class SilentNodes {
 
     /** Judges all nodes again after the witnesses' reports have changed. */
     void observed(SilenceReports reports, MembershipStep step) {
-        boolean wasSuspected = peers.isThisNodeSuspected();
-        peers.reportsObserved(reports);
-        if (peers.isThisNodeSuspected() != wasSuspected) {
+        boolean wasSuspected = step.peers().isThisNodeSuspected();
+        step.update(step.peers().withReports(reports));
+        if (step.peers().isThisNodeSuspected() != wasSuspected) {
             step.add(new MembershipEffect.OwnVerdict(!wasSuspected));
         }
         judgeOthers(step);
     }
 
     private void judgeOthers(MembershipStep step) {
-        peers.nodes().stream().filter(node -> node.id() != settings.nodeId()).forEach(node -> judge(node, step));
-        step.add(new MembershipEffect.LeaveToOthers(peers.nodes().stream()
+        step.peers().all().filter(node -> node.id() != settings.nodeId()).forEach(node -> judge(node, step));
+        step.add(new MembershipEffect.LeaveToOthers(step.peers().nodes().stream()
                 .map(BrokerRegistration::id)
-                .filter(id -> id != settings.nodeId() && !peers.reports().isWatchedBy(settings.nodeId(), id))
+                .filter(id -> id != settings.nodeId() && !step.peers().reports().isWatchedBy(settings.nodeId(), id))
                 .collect(Collectors.toSet())));
     }
 
-    private void judge(BrokerRegistration node, MembershipStep step) {
-        Standing before = peers.standing(node.id());
-        Set<Integer> witnesses = peers.reports().verdict(node.id(), peers.witnessesAgainst(node.id()));
+    private void judge(Peer node, MembershipStep step) {
+        Standing before = node.standing();
+        Set<Integer> witnesses = step.peers().reports().verdict(node.id(), node.witnesses());
         if (witnesses.isEmpty()) {
-            peers.silenceEnded(node.id());
+            step.update(node.id(), peer -> peer.withSilence(Optional.empty()));
             if (before.isSuspected()) {
                 step.add(new MembershipEffect.Revived(node.id(), "the other nodes get responses from it"));
             } else if (before.isUnreachable()) {
@@ -81,13 +78,13 @@ final class SilentNodes {
         }
         PeerWatch.Dead dead = new PeerWatch.Dead(
                 node.id(),
-                node.epoch(),
+                node.registration().epoch(),
                 PeerWatch.Sign.SILENCE,
                 "it does not respond to nodes " + new TreeSet<>(witnesses));
-        Standing now = before.reported(mayLoseLeaders(node));
-        peers.silent(dead, witnesses, now);
+        Standing now = before.reported(mayLoseLeaders(node.registration(), step.peers()));
+        step.update(node.id(), peer -> peer.withSilence(Optional.of(new Peer.Silence(dead, witnesses, now))));
         if (now != before && now.isSuspected()) {
-            rollCalls.begin(step);
+            RollCalls.begin(step);
             step.add(new MembershipEffect.Suspected(dead));
         } else if (now != before) {
             step.add(new MembershipEffect.Unreachable(dead));
@@ -99,7 +96,7 @@ final class SilentNodes {
      * leadership when it resumes. A broker behind a network partition never gets that request, so it has to fence
      * itself.
      */
-    private boolean mayLoseLeaders(BrokerRegistration node) {
+    private boolean mayLoseLeaders(BrokerRegistration node, Peers peers) {
         return node.fencesItself()
                 || settings.unsafeFailover()
                 || peers.registered().stream().noneMatch(broker -> broker.id() == node.id())

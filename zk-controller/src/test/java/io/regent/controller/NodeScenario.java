@@ -20,6 +20,7 @@ import io.regent.controller.port.BrokerSurvey;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.Connections;
 import io.regent.controller.port.GivenSurveys;
+import io.regent.controller.port.Inquiry;
 import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
@@ -67,7 +68,8 @@ final class NodeScenario {
     private Membership membership;
     private Election election;
     private Words sockets = new Words("sockets");
-    private List<PeerWatch.Dead> accused = List.of();
+    private Inquiry inquiry;
+    private long reconnectedMs = Long.MIN_VALUE;
     private long nowMs;
     private long alarmsSet;
 
@@ -132,7 +134,10 @@ final class NodeScenario {
             case "responds" -> reported(new PeerWatch.Revived(id, epochOf(id)));
             case "answers" -> reported(new PeerWatch.Answered(id, epochOf(id), words.number("roll", 1)));
             case "silent" -> reported(new PeerWatch.Silence(silent(ids(words, "nodes"), false)));
-            case "unopposed" -> stored(new StoreEvent.Unopposed(accused));
+            case "unopposed" -> stored(new StoreEvent.Unopposed(inquiry.reports()));
+            case "promises" -> readPromises(words);
+            case "round-interrupted" -> proceed(inquiry.roundInterrupted());
+            case "reconnected" -> reconnectedMs = nowMs;
             case "asked" -> results.add(state());
             case "session" -> stored(new StoreEvent.SessionStarted());
             case "expired" -> stored(new StoreEvent.SessionExpired());
@@ -151,6 +156,43 @@ final class NodeScenario {
             case "surveyed" -> surveyed(ids(words, "denying"));
             case "shutdown" -> toElection(new ElectionEvent.Leave(TermTimeline.SHUTDOWN));
             default -> throw new IllegalArgumentException("unknown event: " + words);
+        }
+    }
+
+    /** Plays rounds of the latest accusation. {@code accusations.txt} explains the words. */
+    private void readPromises(Words words) {
+        for (int round = 0; round < words.number("rounds", 1); round++) {
+            for (PeerWatch.Dead dead : inquiry.reports()) {
+                int id = dead.brokerId();
+                inquiry = inquiry.found(id, promise(words.text(String.valueOf(id))));
+                if (inquiry.mustAccuse(id)) {
+                    results.add("mark " + id + " as accused");
+                }
+            }
+            proceed(inquiry.roundEnded(nowMs, reconnectedMs));
+        }
+    }
+
+    private static Optional<Inquiry.Promise> promise(String word) {
+        return switch (word) {
+            case "missing" -> Optional.empty();
+            case "unmarked" -> Optional.of(new Inquiry.Promise(1, 0, false));
+            case "accused" -> Optional.of(new Inquiry.Promise(1, 0, true));
+            case "objected" -> Optional.of(new Inquiry.Promise(1, 1, false));
+            case "accused-again" -> Optional.of(new Inquiry.Promise(1, 1, true));
+            case "renewed" -> Optional.of(new Inquiry.Promise(2, 0, false));
+            default -> throw new IllegalArgumentException("unknown promise: " + word);
+        };
+    }
+
+    private void proceed(Inquiry.Next next) {
+        if (next instanceof Inquiry.ReadAgain again) {
+            inquiry = again.inquiry();
+            pass(again.delayMs());
+        } else if (next == Inquiry.Outcome.UNOPPOSED) {
+            stored(new StoreEvent.Unopposed(inquiry.reports()));
+        } else {
+            results.add("drop the accusation");
         }
     }
 
@@ -202,7 +244,7 @@ final class NodeScenario {
 
     private void toMembership(MembershipEvent event) {
         for (MembershipEffect effect : membership.step(event, nowMs, connections())) {
-            accused = effect instanceof MembershipEffect.Accuse latest ? latest.reports() : accused;
+            inquiry = effect instanceof MembershipEffect.Accuse latest ? latest.accusation() : inquiry;
             if (effect instanceof MembershipEffect.SetTimer timer) {
                 after(timer.delayMs(), () -> toMembership(timer.event()));
             } else if (subject == Subject.MEMBERSHIP) {
@@ -217,7 +259,8 @@ final class NodeScenario {
         switch (effect) {
             case MembershipEffect.CallRoll roll -> results.add("call roll=" + roll.number());
             case MembershipEffect.Accuse latest ->
-                results.add("accuse nodes=" + text(latest.reports().stream().map(PeerWatch.Dead::brokerId)));
+                results.add("accuse nodes="
+                        + text(latest.accusation().reports().stream().map(PeerWatch.Dead::brokerId)));
             case MembershipEffect.ReportSilent silent ->
                 results.add("report nodes=" + text(silent.nodes().stream().map(PeerWatch.Silent::brokerId)));
             case MembershipEffect.Suspected(PeerWatch.Dead dead) -> results.add("suspected " + dead.brokerId());

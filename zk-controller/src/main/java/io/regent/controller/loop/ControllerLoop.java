@@ -267,7 +267,7 @@ public final class ControllerLoop {
                 }
                 case MembershipEffect.LeaveToOthers distant -> watch.leaveToOthers(distant.nodeIds());
                 case MembershipEffect.CallRoll roll -> watch.callRoll(roll.number());
-                case MembershipEffect.Accuse accused -> ports.store().accuse(accused.reports());
+                case MembershipEffect.Accuse accused -> ports.store().accuse(accused.accusation());
                 case MembershipEffect.ReportSilent silent -> ports.store().reportSilent(silent.nodes());
                 case MembershipEffect.SetTimer due -> after(due.delayMs(), () -> toMembership(target, due.event()));
                 case MembershipEffect.ReplaceabilityChanged(Replaceability now) -> {

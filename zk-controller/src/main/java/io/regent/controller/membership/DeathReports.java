@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>The controller's own connection to the broker must have closed, because a dying process closes all of them.
  *   <li>Another node must then answer a roll call. A node that has lost its own way to its peers sees the same as if
- *       they had all died, so without an answer it accuses them in ZooKeeper. If any of them objects, or is unable to,
- *       their sessions decide. One of two nodes skips this check if it {@link PeerWatch#decidesAlone}.
+ *       they had all died, so without an answer it makes an {@link Accusation} in ZooKeeper. If any of them objects, or
+ *       is unable to, their sessions decide. One of two nodes skips this check if it {@link PeerWatch#decidesAlone}.
  * </ol>
  */
 public final class DeathReports {
@@ -101,7 +101,7 @@ public final class DeathReports {
     /** Turns to ZooKeeper with the reports that the latest roll call has not confirmed in time. */
     void accuse(MembershipStep step) {
         if (!step.peers().rollCalls().isRecent() && !awaitingAnswer(step).isEmpty()) {
-            step.add(new MembershipEffect.Accuse(awaitingAnswer(step)));
+            step.add(new MembershipEffect.Accuse(new Accusation(awaitingAnswer(step))));
         }
     }
 

@@ -14,7 +14,7 @@ public sealed interface MembershipEffect {
 
     record CallRoll(long number) implements MembershipEffect {}
 
-    record Accuse(List<PeerWatch.Dead> reports) implements MembershipEffect {}
+    record Accuse(Accusation accusation) implements MembershipEffect {}
 
     record ReportSilent(Set<PeerWatch.Silent> nodes) implements MembershipEffect {}
 

@@ -90,8 +90,8 @@ public interface CoordinationStore extends AutoCloseable {
      */
     void reportSilent(Set<PeerWatch.Silent> nodes);
 
-    /** Accuses these nodes of being dead. The outcome is {@link StoreEvent.Unopposed}, or none. */
-    void accuse(List<PeerWatch.Dead> reports);
+    /** Accuses the inquiry's nodes of being dead. The outcome is {@link StoreEvent.Unopposed}, or none. */
+    void accuse(Inquiry inquiry);
 
     /** Stops delivering events. */
     @Override

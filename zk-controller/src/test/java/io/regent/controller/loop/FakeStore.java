@@ -3,6 +3,7 @@ package io.regent.controller.loop;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.Write;
 import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.Inquiry;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.PlanHead;
@@ -82,8 +83,8 @@ final class FakeStore implements CoordinationStore {
     }
 
     @Override
-    public void accuse(List<PeerWatch.Dead> reports) {
-        accused = reports;
+    public void accuse(Inquiry inquiry) {
+        accused = inquiry.reports();
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.regent.controller.sim;
 
+import io.regent.controller.membership.Accusation;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.sim.runtime.SimClock;
 import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.controller.sim.zookeeper.SimZooKeeper;
-import io.regent.controller.zk.registry.Accusations;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ public final class Suspicions {
         return accusations.stream()
                 .filter(each -> each.suspect == suspect)
                 .anyMatch(each -> Math.min(each.untilMs, clock.nowMs()) - Math.max(each.fromMs, sinceMs)
-                        >= Accusations.OBJECTION_MS);
+                        >= Accusation.OBJECTION_MS);
     }
 
     private void znodeChanged(String path, int suspect, boolean isGround) {

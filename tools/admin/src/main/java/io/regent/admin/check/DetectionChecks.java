@@ -5,9 +5,9 @@ import io.regent.admin.check.HostLossChecks.Detection;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;
 import io.regent.controller.detect.HeartbeatTimeouts;
+import io.regent.controller.membership.Accusation;
 import io.regent.controller.membership.RollCalls;
 import io.regent.controller.port.SilenceReports;
-import io.regent.controller.zk.registry.Accusations;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import java.util.ArrayList;
@@ -158,7 +158,7 @@ final class DetectionChecks {
                 return bySession(id, moreNodes(1) + ".");
             }
             long ms = HeartbeatTimeouts.KILLED_MS
-                    + (lacksThirdNode ? RollCalls.MAX_WAIT_MS + Accusations.OBJECTION_MS : 0);
+                    + (lacksThirdNode ? RollCalls.MAX_WAIT_MS + Accusation.OBJECTION_MS : 0);
             String by = "its closed connections" + (lacksThirdNode ? " if both nodes are newer than Regent 1.0.0" : "");
             return new Notice(Optional.of(ms), by, Optional.empty(), "");
         }

@@ -7,6 +7,7 @@ import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Event.ObservedTopic;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.port.CoordinationStore;
+import io.regent.controller.port.Inquiry;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
 import io.regent.controller.port.StoreEvent;
@@ -330,9 +331,9 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     }
 
     @Override
-    public void accuse(List<PeerWatch.Dead> reports) {
-        List<Integer> ids = reports.stream().map(PeerWatch.Dead::brokerId).toList();
-        session.thread().execute(() -> accusations.accuse(ids, () -> report(new StoreEvent.Unopposed(reports))));
+    public void accuse(Inquiry inquiry) {
+        session.thread()
+                .execute(() -> accusations.accuse(inquiry, () -> report(new StoreEvent.Unopposed(inquiry.reports()))));
     }
 
     /** The owner configures the reporter before {@link #start}. */

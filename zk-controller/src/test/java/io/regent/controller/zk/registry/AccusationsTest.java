@@ -3,6 +3,8 @@ package io.regent.controller.zk.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.controller.membership.Accusation;
+import io.regent.controller.port.PeerWatch;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.zk.client.Calls;
@@ -51,7 +53,8 @@ class AccusationsTest {
             new Accusations(session, DEAD).watch(handle);
             // One session keeps its order, so the last accusation ends last.
             for (int id : List.of(ALIVE, DENIED, DOWNGRADED, WITHOUT_PROMISE, DEAD)) {
-                new Accusations(session, 1).accuse(List.of(id), () -> unopposed.add(id));
+                var dead = new PeerWatch.Dead(id, 1, PeerWatch.Sign.CLOSED_CONNECTIONS, "");
+                new Accusations(session, 1).accuse(new Accusation(List.of(dead)), () -> unopposed.add(id));
             }
         });
 

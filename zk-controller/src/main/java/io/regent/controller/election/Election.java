@@ -17,8 +17,8 @@ import java.util.Set;
 
 /**
  * Decides when this node races for {@code /controller}, and when it gives it up. Only {@link #step} changes its state.
- * {@link Candidate} has the rules outside a term, and {@link Incumbent} those within one. These are the transitions of
- * the {@link Role}, where "run" stands for {@link Candidate#run}:
+ * {@link Candidate}, {@link Replacement} and {@link Preference} have the rules outside a term, and {@link Incumbent}
+ * those within one. These are the transitions of the {@link Role}, where "run" stands for {@link Candidate#run}:
  *
  * <pre>
  * NoSession   to run         when a ZooKeeper session starts
@@ -46,7 +46,10 @@ public final class Election {
     private final Set<Timer> pending = EnumSet.noneOf(Timer.class);
     private final BrokerSurveys surveys = new BrokerSurveys();
     private final NodeFitness fitness;
+    private final HeadStart headStart;
     private final Candidate candidate;
+    private final Replacement replacement;
+    private final Preference preference;
     private final Incumbent incumbent;
     private int knownEpoch;
 
@@ -57,7 +60,10 @@ public final class Election {
         TermTimeline timeline = new TermTimeline(settings.nodeId());
         BrokerReachability reachability = new BrokerReachability(settings.nodeId(), surveys);
         this.fitness = new NodeFitness(settings, reachability, surveys);
-        this.candidate = new Candidate(settings, role, timeline, reachability, fitness);
+        this.headStart = new HeadStart(reachability, fitness);
+        this.candidate = new Candidate(settings, role, timeline, headStart);
+        this.replacement = new Replacement(settings, role, timeline, reachability, fitness, candidate);
+        this.preference = new Preference(settings, role, timeline, reachability, fitness, candidate);
         this.incumbent = new Incumbent(role, timeline, fitness, candidate);
     }
 
@@ -107,7 +113,7 @@ public final class Election {
             case ElectionEvent.Judged judged -> judged(judged.verdict(), step);
             case ElectionEvent.Surveyed surveyed -> {
                 fitness.surveyed(surveyed.survey(), step);
-                candidate.takeOverIfPreferred(step);
+                preference.takeOverIfPreferred(step);
             }
             case ElectionEvent.EpochRefused refused -> incumbent.epochRefused(refused.brokers(), step);
             case ElectionEvent.Failed failed -> failed(failed.reason(), step);
@@ -119,7 +125,7 @@ public final class Election {
             case ElectionEvent.SilentWinnerDue due ->
                 step.peers()
                         .silenceOf(due.nodeId())
-                        .ifPresent(dead -> candidate.replaceIfController(dead, due.epoch(), step));
+                        .ifPresent(dead -> replacement.replaceIfController(dead, due.epoch(), step));
             case Timer timer -> fired(timer, step);
         }
     }
@@ -132,15 +138,23 @@ public final class Election {
             case StoreEvent.Elected(Term term) -> {
                 if (candidate.accepts(term, step)) {
                     knownEpoch = Math.max(knownEpoch, term.epoch());
+                    preference.termBegan();
                     incumbent.begin(term, step);
                 }
             }
             case StoreEvent.Loaded loaded -> incumbent.loaded(loaded, step);
-            case StoreEvent.ElectionLost lost -> candidate.lost(lost.owner(), knownEpoch, step);
+            case StoreEvent.ElectionLost lost -> {
+                if (candidate.lost(lost.owner(), step)) {
+                    replacement.removeDeadWinner(knownEpoch, step);
+                    reviewController(step);
+                }
+            }
             case StoreEvent.ElectionFailed late when role() instanceof Role.Active -> {}
             case StoreEvent.ElectionFailed failed -> failed(failed.reason(), step);
             case StoreEvent.ControllerObserved observed -> {
-                candidate.controllerObserved(observed, knownEpoch, step);
+                if (!candidate.runIfVacant(observed, step)) {
+                    reviewController(step);
+                }
                 incumbent.controllerObserved(observed, step);
             }
             case StoreEvent.EpochObserved observed -> epochObserved(observed.epoch(), step);
@@ -150,8 +164,12 @@ public final class Election {
             case StoreEvent.SilenceObserved observed -> {
                 incumbent.reportsChanged(step);
                 candidate.reportsChanged(step);
+                preference.takeOverIfPreferred(step);
             }
-            case StoreEvent.PreferredControllersObserved observed -> candidate.preferred(observed, step);
+            case StoreEvent.PreferredControllersObserved observed -> {
+                headStart.preferred(observed);
+                preference.preferred(observed, step);
+            }
             case StoreEvent.ImageStale stale -> incumbent.renew(stale.reason(), step);
             case StoreEvent.CommitFailed late when !incumbent.holds(late.term()) -> {}
             case StoreEvent.CommitFailed failed -> failed("a commit failed: " + failed.reason(), step);
@@ -163,11 +181,14 @@ public final class Election {
 
     private void judged(MembershipEffect.Verdict verdict, ElectionStep step) {
         switch (verdict) {
-            case MembershipEffect.Suspected suspected -> candidate.died(suspected.dead(), knownEpoch, step);
-            case MembershipEffect.Unreachable silent -> candidate.died(silent.dead(), knownEpoch, step);
+            case MembershipEffect.Suspected suspected -> replacement.died(suspected.dead(), knownEpoch, step);
+            case MembershipEffect.Unreachable silent -> replacement.died(silent.dead(), knownEpoch, step);
             case MembershipEffect.OwnVerdict known when isSilent == step.peers().isThisNodeSuspected() -> {}
             case MembershipEffect.OwnVerdict own when own.suspected() -> incumbent.reportedSilent(step);
-            case MembershipEffect.OwnVerdict ended -> candidate.heardAgain(step);
+            case MembershipEffect.OwnVerdict ended -> {
+                candidate.heardAgain(step);
+                preference.takeOverIfPreferred(step);
+            }
             case MembershipEffect.Revived revived -> {}
             case MembershipEffect.Reachable reachable -> {}
         }
@@ -178,12 +199,17 @@ public final class Election {
         switch (timer) {
             case BACKOFF -> candidate.run(step);
             case HEAD_START -> candidate.race(new ElectionEffect.RunForController(), step);
-            case TAKEOVER_LIMIT, TAKEOVER_CHECK -> candidate.takeOverIfPreferred(step);
+            case TAKEOVER_LIMIT, TAKEOVER_CHECK -> preference.takeOverIfPreferred(step);
             case HEARTBEAT_REVIEW -> fitness.reviewHeartbeats(step);
             case LOAD_TIMEOUT -> incumbent.loadTimedOut(step);
             case FITNESS_CHECK -> incumbent.checkFitness(step);
             case CUT_CHECK -> incumbent.resignIfCut(step);
         }
+    }
+
+    private void reviewController(ElectionStep step) {
+        replacement.awaitSilentWinner(knownEpoch, step);
+        preference.takeOverIfPreferred(step);
     }
 
     private void epochObserved(int epoch, ElectionStep step) {
@@ -198,7 +224,7 @@ public final class Election {
 
     private void registrationsChanged(ElectionStep step) {
         fitness.registrationsChanged(step);
-        candidate.takeOverIfPreferred(step);
+        preference.takeOverIfPreferred(step);
     }
 
     private void failed(String reason, ElectionStep step) {

@@ -55,8 +55,8 @@ public final class TermTimeline {
                     "[Controller id={}] this node is the preferred controller, but took over {} times within {} s;"
                             + " leaving broker {} as the controller for {} ms",
                     nodeId,
-                    Candidate.MAX_TAKEOVERS,
-                    Candidate.TAKEOVERS_WINDOW_MS / 1_000,
+                    Preference.MAX_TAKEOVERS,
+                    Preference.TAKEOVERS_WINDOW_MS / 1_000,
                     owner.orElse(-1),
                     inMs);
         }

@@ -6,7 +6,7 @@ import io.regent.controller.core.GivenBrokers;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
-import io.regent.controller.election.Candidate;
+import io.regent.controller.election.Preference;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.PeerWatch;
 import io.regent.controller.port.SilenceReports;
@@ -132,14 +132,14 @@ class PreferredControllerTest extends LoopFixture {
     void takeoversPauseWhenTheNodeKeepsLosingTheController() {
         start(Candidacy.PREFERRED);
         deliver(preferred(NODE));
-        for (int i = 0; i < 2 * Candidate.MAX_TAKEOVERS; i++) {
+        for (int i = 0; i < 2 * Preference.MAX_TAKEOVERS; i++) {
             deliver(lostTo(1));
         }
-        assertThat(store.takenOverFrom).hasSize(Candidate.MAX_TAKEOVERS);
+        assertThat(store.takenOverFrom).hasSize(Preference.MAX_TAKEOVERS);
 
-        timers.pass(Candidate.TAKEOVERS_WINDOW_MS);
+        timers.pass(Preference.TAKEOVERS_WINDOW_MS);
         run();
-        assertThat(store.takenOverFrom).hasSize(Candidate.MAX_TAKEOVERS + 1);
+        assertThat(store.takenOverFrom).hasSize(Preference.MAX_TAKEOVERS + 1);
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.Event;
-import io.regent.controller.election.Candidate;
+import io.regent.controller.election.Replacement;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.PeerWatch;
@@ -234,7 +234,7 @@ class SilentNodeTest extends PeerFixture {
         deliver(new StoreEvent.EpochObserved(5), new StoreEvent.ElectionLost(OptionalInt.of(2)));
         reported(2, 1, 3, 4);
         deliver(new StoreEvent.EpochObserved(6), new StoreEvent.ElectionLost(OptionalInt.of(2)));
-        pass(Candidate.SILENT_WINNER_MS);
+        pass(Replacement.SILENT_WINNER_MS);
         assertThat(store.replacedControllers).containsExactly(2, 2);
     }
 

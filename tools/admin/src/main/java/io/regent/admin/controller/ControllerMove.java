@@ -7,7 +7,7 @@ import io.regent.admin.common.Units;
 import io.regent.admin.health.IncidentText;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Output;
-import io.regent.controller.election.Candidate;
+import io.regent.controller.election.Preference;
 import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
@@ -104,7 +104,7 @@ public final class ControllerMove {
                     + "; " + holder().map(Holder::text).orElse("there is no controller")
                     + plan.nominee()
                             .map(id -> ". See the log of node " + id + "; a node takes over at most "
-                                    + Candidate.MAX_TAKEOVERS + " times a minute")
+                                    + Preference.MAX_TAKEOVERS + " times a minute")
                             .orElse(""));
         }
         return new Result(holder().orElseThrow(), List.copyOf(steps));

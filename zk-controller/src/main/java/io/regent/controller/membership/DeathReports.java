@@ -113,6 +113,13 @@ public final class DeathReports {
     }
 
     private void confirm(PeerWatch.Dead dead, Peer.Confirmation confirmation, MembershipStep step) {
+        if (confirmation == Peer.Confirmation.ACCUSATION) {
+            LOG.warn(
+                    "The verdict on node {} rests on an accusation: no other node has responded to this node,"
+                            + " and the accused node has not objected through ZooKeeper within {} ms.",
+                    dead.brokerId(),
+                    Accusation.OBJECTION_MS);
+        }
         step.update(dead.brokerId(), peer -> peer.died(new Peer.Death(dead, confirmation)));
         step.add(new MembershipEffect.Suspected(dead));
     }

@@ -2,6 +2,9 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.membership.DeathReports;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** What the core learns about the brokers that are still alive after a verdict, and when. */
 class RollCallTest extends PeerFixture {
@@ -227,6 +231,30 @@ class RollCallTest extends PeerFixture {
         pass(RollCalls.MAX_WAIT_MS);
 
         assertThat(store.accused).isEmpty();
+    }
+
+    @Test
+    void theLogNamesOnlyTheVerdictsThatRestOnAnAccusation() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.regent.controller.detect.verdict.DeathReports");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            die(4);
+            answer(2);
+            die(3);
+            pass(RollCalls.MAX_WAIT_MS);
+            deliver(new StoreEvent.Unopposed(store.accused));
+
+            assertThat(loop.status().suspected()).containsOnly(3, 4);
+            assertThat(log.list)
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .singleElement()
+                    .asString()
+                    .contains("node 3 rests on an accusation");
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 
     @Test

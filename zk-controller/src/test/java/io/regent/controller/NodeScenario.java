@@ -150,6 +150,7 @@ final class NodeScenario {
             case "holder" -> stored(new StoreEvent.ControllerObserved(true, OptionalInt.of(id), id == NODE));
             case "read" -> stored(new StoreEvent.EpochObserved(term.epoch()));
             case "preferred" -> stored(new StoreEvent.PreferredControllersObserved(ids(words, "nodes")));
+            case "nominated" -> stored(new StoreEvent.PreferredControllersObserved(Set.of(id), true));
             case "commit-failed" -> stored(new StoreEvent.CommitFailed(term, 0, "scripted"));
             case "commit-collided" -> stored(new StoreEvent.CommitCollided(term, 0, "scripted"));
             case "epoch-refused" -> toElection(new ElectionEvent.EpochRefused(words.number("count", 0)));

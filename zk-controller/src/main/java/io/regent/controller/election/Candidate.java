@@ -171,6 +171,15 @@ public final class Candidate {
         return false;
     }
 
+    /**
+     * Whether this node still leaves a race to a nominated broker of Kafka, although another node has won that race.
+     */
+    boolean awaitsDecidedRace(ElectionStep step) {
+        return role.get() instanceof Role.Waiting
+                && headStart.kafkaNominee(step.peers()).isPresent()
+                && controllerId().stream().anyMatch(id -> id != settings.nodeId());
+    }
+
     /** The witnesses' verdict against this node has ended. */
     void heardAgain(ElectionStep step) {
         if (role.get() instanceof Role.Abstaining) {

@@ -27,6 +27,7 @@ import java.util.Set;
  *             to Racing      otherwise. A node that is reported as silent always enters Abstaining instead
  * Waiting     to Racing      when the head start is over
  *             to run         when a back-off or a cut is over, or /controller_epoch is read again
+ *             to Following   when another node has won while a broker of Kafka is nominated
  * Racing      to Loading     when the race is won. A late outcome also counts in Waiting
  *             to Following   when it is lost
  *             to Waiting     when it fails, with a growing back-off
@@ -143,12 +144,7 @@ public final class Election {
                 }
             }
             case StoreEvent.Loaded loaded -> incumbent.loaded(loaded, step);
-            case StoreEvent.ElectionLost lost -> {
-                if (candidate.lost(lost.owner(), step)) {
-                    replacement.removeDeadWinner(knownEpoch, step);
-                    reviewController(step);
-                }
-            }
+            case StoreEvent.ElectionLost lost -> lost(lost.owner(), step);
             case StoreEvent.ElectionFailed late when role() instanceof Role.Active -> {}
             case StoreEvent.ElectionFailed failed -> failed(failed.reason(), step);
             case StoreEvent.ControllerObserved observed -> {
@@ -156,6 +152,9 @@ public final class Election {
                     reviewController(step);
                 }
                 incumbent.controllerObserved(observed, step);
+                if (candidate.awaitsDecidedRace(step)) {
+                    lost(observed.owner(), step);
+                }
             }
             case StoreEvent.EpochObserved observed -> epochObserved(observed.epoch(), step);
             case StoreEvent.BrokersObserved observed -> registrationsChanged(step);
@@ -204,6 +203,13 @@ public final class Election {
             case LOAD_TIMEOUT -> incumbent.loadTimedOut(step);
             case FITNESS_CHECK -> incumbent.checkFitness(step);
             case CUT_CHECK -> incumbent.resignIfCut(step);
+        }
+    }
+
+    private void lost(OptionalInt winner, ElectionStep step) {
+        if (candidate.lost(winner, step)) {
+            replacement.removeDeadWinner(knownEpoch, step);
+            reviewController(step);
         }
     }
 

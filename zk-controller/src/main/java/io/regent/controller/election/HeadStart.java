@@ -34,7 +34,7 @@ final class HeadStart {
     }
 
     /** The nominated broker of Kafka. It cannot take over, and would rarely win an open race against Regent's nodes. */
-    private Optional<Integer> kafkaNominee(Peers peers) {
+    Optional<Integer> kafkaNominee(Peers peers) {
         return peers.registered().stream()
                 .filter(broker -> broker.tag().isEmpty())
                 .map(BrokerRegistration::id)

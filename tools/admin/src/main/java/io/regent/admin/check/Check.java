@@ -163,6 +163,7 @@ public final class Check {
         findings.addAll(SettingChecks.of(seen));
         findings.addAll(SettingChecks.forgottenByKafka(seen.surveys().values()));
         seen.image().ifPresent(image -> findings.addAll(StoredSettingChecks.ofTopics(image, config.hasBrokerRole())));
+        findings.addAll(RecordFormatChecks.of(seen));
         findings.addAll(DetectionChecks.of(seen));
         findings.addAll(PluginChecks.of(seen));
         findings.addAll(LogDirChecks.of(seen));

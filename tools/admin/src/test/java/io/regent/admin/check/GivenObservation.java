@@ -2,13 +2,18 @@ package io.regent.admin.check;
 
 import io.regent.broker.BrokerConfig;
 import io.regent.controller.port.BrokerSurvey;
+import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
+import io.regent.metadata.PartitionState;
 import io.regent.metadata.RegistrationTag;
+import io.regent.metadata.TopicId;
+import io.regent.metadata.TopicImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -34,6 +39,12 @@ final class GivenObservation {
     GivenObservation dynamic(String key, String value) {
         image = image.map(
                 before -> before.edit().setBrokerConfig(Map.of(key, value)).image());
+        return this;
+    }
+
+    GivenObservation onlyTopic(String name, Map<String, String> settings) {
+        TopicImage topic = TopicImage.of(name, TopicId.NONE, settings, 0, new Assignment[0], new PartitionState[0]);
+        image = Optional.of(ClusterImage.of(List.of(), List.of(topic), Set.of()));
         return this;
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.Perms;
@@ -111,6 +112,14 @@ class CheckAndStartTest {
                         "WARNING old-record-format");
         assertThat(cluster.check().codes()).noneMatch(code -> code.contains(" old-"));
         start();
+    }
+
+    @Test
+    void aControllerIsWarnedOfAnOldFormatThatKafkaMayWrite() throws Exception {
+        topic("ancient", 2, Map.of("message.format.version", "0.10.2"));
+        cluster.register("/brokers/ids", 2, Optional.empty());
+
+        assertThat(cluster.check().about("old-record-format")).contains("WARNING", "ancient", "[2]");
     }
 
     @Test

@@ -48,12 +48,13 @@ record ControllerAssembly(
         return new ControllerAssembly(config, parts, self, clock, controller);
     }
 
-    /** Opens the channel for ordinary requests to the controller, such as those for producer ids or new topics. */
+    /** Opens the channels for ordinary requests to the controller, such as those for producer ids or new topics. */
     RemoteCluster connect(ConfigStore configs) {
         return new RemoteCluster(
                 self.id(),
                 self.registrar()::epoch,
                 openChannel("to-controller", self.control()),
+                openChannel("election-to-controller", self.control()),
                 configs,
                 new KafkaBrokerGuard(self.cluster().znodes(), self.outgoing()),
                 new TieringSurvey(self.cluster().znodes(), self.outgoing(), config),

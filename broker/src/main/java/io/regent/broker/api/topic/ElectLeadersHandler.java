@@ -80,7 +80,7 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
                                 id -> result(id, reply.partitions().get(id), election.type(), now),
                                 body.version())));
         var unused = local.whenComplete((response, failure) -> {
-            // A forwarded request has no time left, so it is never forwarded again.
+            // A request is forwarded once for each term that ends, and only within its timeout.
             int remainingMs = remainingMs(election, sinceNanos);
             if (Errors.maybeUnwrapException(failure) instanceof NotControllerException
                     && election.type() == ControllerRequests.ElectionType.PREFERRED

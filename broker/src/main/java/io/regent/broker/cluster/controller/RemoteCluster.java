@@ -25,12 +25,14 @@ import org.apache.kafka.common.requests.ElectLeadersResponse;
  * <p>Thread-safe; no call blocks.
  *
  * @param brokerEpoch returns the current broker epoch
+ * @param electionChannel carries elections, which the controller holds, so that other requests do not wait behind them
  * @param timeoutMs request.timeout.ms
  */
 public record RemoteCluster(
         int brokerId,
         LongSupplier brokerEpoch,
         ControllerChannel channel,
+        ControllerChannel electionChannel,
         ConfigStore configs,
         KafkaBrokerGuard guard,
         TieringSurvey tieringSurvey,
@@ -53,7 +55,8 @@ public record RemoteCluster(
 
     @Override
     public CompletableFuture<ElectLeadersResponse> electLeaders(ElectLeadersRequest.Builder request, long limitMs) {
-        return channel.send(request, limitMs).thenApply(response -> (ElectLeadersResponse) response.responseBody());
+        return electionChannel.send(request, limitMs).thenApply(response ->
+                (ElectLeadersResponse) response.responseBody());
     }
 
     @Override

@@ -229,8 +229,11 @@ public final class ControlledShutdownRequester {
 
     /** Regent's controller does not report the partitions that no other replica can take over. */
     private void logCompletion() {
-        if (replicatedHere(view.get().metadata())
-                .anyMatch(partition -> partition.isr().equals(List.of(brokerId)))) {
+        MetadataSnapshot now = view.get().metadata();
+        if (replicatedHere(now)
+                .map(PartitionMetadata::isr)
+                .anyMatch(isr ->
+                        isr.contains(brokerId) && isr.stream().noneMatch(id -> id != brokerId && now.isAlive(id)))) {
             warnOfNoSuccessor();
         } else {
             LOG.info("The controller has moved all leaders away");

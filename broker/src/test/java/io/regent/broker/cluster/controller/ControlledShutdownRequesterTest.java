@@ -3,7 +3,9 @@ package io.regent.broker.cluster.controller;
 import static io.regent.broker.cluster.controller.ControlledShutdownRequester.ELECTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.CapturedLog;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.metadata.MetadataSnapshot;
 import java.util.List;
@@ -31,6 +33,7 @@ class ControlledShutdownRequesterTest {
     private final long startMs = time.milliseconds();
     private int requests;
     private List<Integer> replicas = List.of(1, 2);
+    private List<Integer> isr = List.of(1);
     private long followerLeavesAtMs = NEVER;
     private long controllerElectedAtMs;
     private long zooKeeperBackAtMs;
@@ -60,6 +63,21 @@ class ControlledShutdownRequesterTest {
         followerLeavesAtMs = goneAtMs;
         assertThat(stop(3, 0, 100)).isEqualTo(goneAtMs);
         assertThat(requests).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theStopWarnsOnlyIfTheOtherMemberIsDead(boolean isDead) {
+        isr = List.of(1, 2);
+        followerLeavesAtMs = isDead ? 0 : NEVER;
+
+        try (CapturedLog log = new CapturedLog(ControlledShutdownRequester.class.getName(), Level.INFO)) {
+            assertThat(stop(3, 0, 1)).isLessThan(ELECTION_MS);
+            assertThat(log.lines())
+                    .singleElement()
+                    .asString()
+                    .contains(isDead ? "no other replica is left" : "has moved all leaders");
+        }
     }
 
     @Test
@@ -122,7 +140,7 @@ class ControlledShutdownRequesterTest {
         return time.milliseconds() - sinceMs;
     }
 
-    /** Broker 1 leads the only partition, and is alone in its ISR. */
+    /** Broker 1 leads the only partition. */
     private ControlledShutdownRequester.View view() {
         long elapsedMs = time.milliseconds() - startMs;
         if (elapsedMs >= Math.max(controllerElectedAtMs, zooKeeperBackAtMs)) {
@@ -136,7 +154,7 @@ class ControlledShutdownRequesterTest {
         var partition = new MetadataResponsePartition()
                 .setLeaderId(1)
                 .setReplicaNodes(replicas)
-                .setIsrNodes(List.of(1));
+                .setIsrNodes(isr);
         data.topics().add(new MetadataResponseTopic().setName("orders").setPartitions(List.of(partition)));
         return new ControlledShutdownRequester.View(
                 MetadataSnapshot.of(data, "PLAINTEXT"),

@@ -31,6 +31,9 @@ import java.util.stream.Stream;
  *
  * <p>If all members of an ISR stop, the one whose request came last ends as its only member, as in Kafka. So after a
  * stop of the whole cluster, one broker can resume all partitions that it had in sync.
+ *
+ * <p>A member that is proven dead is no successor, so a leader without any other keeps its role and its place in the
+ * ISR. The dead stay too, by rule 2 of {@link ElectionRules}.
  */
 public record ControlledShutdown(ControllerSettings settings, Term term) {
 
@@ -50,7 +53,10 @@ public record ControlledShutdown(ControllerSettings settings, Term term) {
                 builder.elect(
                         partition,
                         new ElectedLeader(
-                                brokerId, Replicas.of(brokerId), state.recovery(), Reason.CONTROLLED_SHUTDOWN));
+                                brokerId,
+                                state.isr().filter(id -> id == brokerId || !now.isShuttingDown(id)),
+                                state.recovery(),
+                                Reason.CONTROLLED_SHUTDOWN));
             } else if (sharesIsr(state, brokerId)) {
                 moving.add(partition);
             } else if (state.exists() && state.leader() != brokerId) {
@@ -67,9 +73,17 @@ public record ControlledShutdown(ControllerSettings settings, Term term) {
 
     private static boolean isLastToStop(ClusterImage now, int brokerId, PartitionId partition) {
         PartitionState state = now.state(partition);
+        Replicas others = state.isr().without(brokerId);
+        // A dead leader is replaced only after the roll call.
         return sharesIsr(state, brokerId)
                 && now.isReplicaEligible(brokerId, partition)
-                && state.isr().without(brokerId).stream().allMatch(now::isShuttingDown);
+                && others.stream().anyMatch(now::isShuttingDown)
+                && others.stream()
+                        .allMatch(id -> now.isShuttingDown(id) || (id != state.leader() && isProvenDead(now, id)));
+    }
+
+    private static boolean isProvenDead(ClusterImage now, int brokerId) {
+        return now.isSuspected(brokerId) && now.rollCall().dead().contains(brokerId);
     }
 
     /**
@@ -131,7 +145,8 @@ public record ControlledShutdown(ControllerSettings settings, Term term) {
             Replicas ready = isr.filter(Elections.mayTakeOver(now, partition))
                     .filter(id -> !unready.contains(id) && !now.unreachable().contains(id));
             leader = new ElectionRules(builder, now, partition)
-                    .successorAmong(unready.isEmpty() || ready.isEmpty() ? isr : ready);
+                    .successorAmong(
+                            unready.isEmpty() || ready.isEmpty() ? isr.filter(id -> !isProvenDead(now, id)) : ready);
         }
         return leader.stream()
                 .mapToObj(id -> new ElectedLeader(id, isr, state.recovery(), Reason.CONTROLLED_SHUTDOWN))

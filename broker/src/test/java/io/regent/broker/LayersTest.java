@@ -103,6 +103,7 @@ class LayersTest {
                     "org.apache.zookeeper..",
                     "org.apache.curator..",
                     "io.regent.zk.client",
+                    "io.regent.zk.cluster",
                     "io.regent.controller.zk..",
                     "io.regent.controller.link",
                     "io.regent.controller.detect");

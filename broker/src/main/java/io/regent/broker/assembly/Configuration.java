@@ -9,7 +9,7 @@ import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.lifecycle.ShutdownStack;
-import io.regent.controller.zk.shared.EntityConfigs;
+import io.regent.zk.cluster.EntityConfigs;
 import java.util.concurrent.ExecutorService;
 
 /** A node's own settings, and its access to all settings that ZooKeeper stores. */

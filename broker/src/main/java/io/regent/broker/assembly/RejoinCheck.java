@@ -4,7 +4,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.Rejoin;
-import io.regent.controller.zk.shared.ClusterZnodes;
+import io.regent.zk.cluster.ClusterZnodes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

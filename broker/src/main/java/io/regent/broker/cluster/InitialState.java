@@ -1,8 +1,8 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.zk.cluster.ClusterZnodes;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

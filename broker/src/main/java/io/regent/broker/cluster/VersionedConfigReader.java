@@ -1,6 +1,5 @@
 package io.regent.broker.cluster;
 
-import io.regent.controller.zk.shared.EntityNames;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -10,6 +9,7 @@ import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.Znode;
+import io.regent.zk.cluster.EntityNames;
 import io.regent.zk.store.ClusterIdCheck;
 import java.util.ArrayList;
 import java.util.Collection;

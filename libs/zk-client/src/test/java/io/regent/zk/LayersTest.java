@@ -11,6 +11,7 @@ import io.regent.testing.PackageOrder;
 class LayersTest {
     @ArchTest
     static void eachPackageRefersToThoseBeforeItOnly(JavaClasses classes) {
-        new PackageOrder("io.regent.zk.client", "io.regent.zk.server", "io.regent.zk.store").check(classes);
+        new PackageOrder("io.regent.zk.client", "io.regent.zk.server", "io.regent.zk.store", "io.regent.zk.cluster")
+                .check(classes);
     }
 }

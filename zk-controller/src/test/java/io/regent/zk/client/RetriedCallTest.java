@@ -2,8 +2,8 @@ package io.regent.zk.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.zk.cluster.EntityConfigs;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import io.regent.controller.sim.runtime.SimClock;
 import io.regent.controller.sim.runtime.SimProcess;
 import io.regent.controller.sim.zookeeper.SimSession;
 import io.regent.controller.sim.zookeeper.SimZooKeeper;
-import io.regent.controller.zk.shared.ClusterZnodes;
+import io.regent.zk.cluster.ClusterZnodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

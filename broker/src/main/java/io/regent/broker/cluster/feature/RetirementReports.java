@@ -1,6 +1,5 @@
 package io.regent.broker.cluster.feature;
 
-import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.RetirementReport;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.RegentNodeZnodes;
@@ -10,6 +9,7 @@ import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.Znode;
 import io.regent.zk.client.ZnodeAcls;
+import io.regent.zk.cluster.ClusterZnodes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.regent.broker.cluster.store;
 
 import io.regent.broker.api.group.ZooKeeperOffsets;
-import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.Znode;
+import io.regent.zk.cluster.ClusterZnodes;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

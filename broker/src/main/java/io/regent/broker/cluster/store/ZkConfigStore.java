@@ -1,9 +1,9 @@
 package io.regent.broker.cluster.store;
 
 import io.regent.broker.config.ConfigStore;
-import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.zk.client.ZkUnreachableException;
+import io.regent.zk.cluster.EntityConfigs;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;

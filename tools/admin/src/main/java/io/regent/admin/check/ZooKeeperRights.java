@@ -2,7 +2,6 @@ package io.regent.admin.check;
 
 import com.google.common.base.Throwables;
 import io.regent.broker.cluster.StartupCalls;
-import io.regent.controller.zk.shared.ClusterZnodes;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import io.regent.metadata.znode.BrokerZnode;
@@ -18,6 +17,7 @@ import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.ReadOnlySession;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.cluster.ClusterZnodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

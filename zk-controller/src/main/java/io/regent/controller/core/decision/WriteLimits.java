@@ -1,10 +1,11 @@
 package io.regent.controller.core.decision;
 
+import io.regent.metadata.znode.ZnodeSize;
+
 /** How large a write to ZooKeeper may be. ZooKeeper drops a connection whose request is over its jute.maxbuffer. */
 public final class WriteLimits {
 
-    /** The bytes of one znode: below jute.maxbuffer's default of 1,048,575, less path, ACL and the rest of a multi. */
-    public static final int MAX_ZNODE_BYTES = 900_000;
+    public static final int MAX_ZNODE_BYTES = ZnodeSize.MAX_BYTES;
 
     /**
      * A partition takes at least nine bytes in its topic's znode, so a larger topic is rejected without encoding it.

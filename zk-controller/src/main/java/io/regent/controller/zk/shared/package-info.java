@@ -1,7 +1,7 @@
 /**
  * This package reads and writes the znodes that nodes and commands share apart from the controller's commits, such as
- * configurations, plans and marks, and maintains their ACLs.
+ * plans, marks and incidents.
  *
- * <p>Begin with {@code ClusterZnodes}, {@code EntityConfigs} and {@code OperationZnodes}.
+ * <p>Begin with {@code OperationZnodes} and {@code IncidentRecorder}.
  */
 package io.regent.controller.zk.shared;

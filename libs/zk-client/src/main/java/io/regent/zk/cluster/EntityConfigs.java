@@ -1,10 +1,10 @@
-package io.regent.controller.zk.shared;
+package io.regent.zk.cluster;
 
-import io.regent.controller.core.decision.WriteLimits;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.metadata.znode.TopicZnode;
+import io.regent.metadata.znode.ZnodeSize;
 import io.regent.zk.client.Calls;
 import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkHandle;
@@ -139,9 +139,9 @@ public final class EntityConfigs {
                 throw new NoSuchTopicException(wanted.name());
             }
             byte[] data = ConfigZnode.encode(next);
-            if (data.length > WriteLimits.MAX_ZNODE_BYTES) {
+            if (data.length > ZnodeSize.MAX_BYTES) {
                 throw new IllegalArgumentException("The configuration of " + wanted.path() + " would be " + data.length
-                        + " bytes; ZooKeeper accepts at most " + WriteLimits.MAX_ZNODE_BYTES);
+                        + " bytes; ZooKeeper accepts at most " + ZnodeSize.MAX_BYTES);
             }
             return new NotifiedWrite.Attempt<>(next, alternatives(wanted, read, next.isEmpty(), data));
         });

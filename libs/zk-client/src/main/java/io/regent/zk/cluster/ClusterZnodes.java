@@ -1,4 +1,4 @@
-package io.regent.controller.zk.shared;
+package io.regent.zk.cluster;
 
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.TopicId;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
-import io.regent.controller.zk.shared.ClusterZnodes;
-import io.regent.controller.zk.shared.EntityConfigs;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.StoredTopic;
+import io.regent.zk.cluster.ClusterZnodes;
+import io.regent.zk.cluster.EntityConfigs;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Arrays;

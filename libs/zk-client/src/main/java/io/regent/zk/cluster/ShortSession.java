@@ -1,4 +1,4 @@
-package io.regent.controller.zk.shared;
+package io.regent.zk.cluster;
 
 import com.google.common.base.Throwables;
 import io.regent.zk.client.Curators;

@@ -1,4 +1,4 @@
-package io.regent.controller.zk.shared;
+package io.regent.zk.cluster;
 
 import com.google.common.collect.Iterables;
 import io.regent.metadata.Assignment;
@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  */
 final class KafkaZnodeRepair {
 
-    private static final Logger LOG = LoggerFactory.getLogger(KafkaZnodeRepair.class);
+    /** Operators configure this logger by its released name. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.zk.shared.KafkaZnodeRepair");
 
     /** Other znodes beside these may belong to other applications. */
     static final List<String> ROOTS = List.of(

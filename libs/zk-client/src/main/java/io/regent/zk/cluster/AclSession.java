@@ -1,4 +1,4 @@
-package io.regent.controller.zk.shared;
+package io.regent.zk.cluster;
 
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.client.ZkUnreachableException;

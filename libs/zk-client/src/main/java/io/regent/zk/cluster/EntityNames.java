@@ -1,4 +1,4 @@
-package io.regent.controller.zk.shared;
+package io.regent.zk.cluster;
 
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;

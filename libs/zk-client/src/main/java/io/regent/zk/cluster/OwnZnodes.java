@@ -1,4 +1,4 @@
-package io.regent.controller.zk.shared;
+package io.regent.zk.cluster;
 
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.zk.client.ZkSecurity;
@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class OwnZnodes {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OwnZnodes.class);
+    /** Operators configure this logger by its released name. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.zk.shared.OwnZnodes");
 
     static final String ROOT = "/regent";
 

@@ -145,6 +145,31 @@ class DrillIT {
                 .containsPattern("duplicated\\s+0");
     }
 
+    /** The followers lag, so they lack records both at the stop and when the drill begins to read them back. */
+    @Tag("long")
+    @Tag("alone")
+    @Test
+    void aStopLosesNothingThatOnlyTheLeaderAcknowledged(@TempDir Path directory) throws Exception {
+        Path json = directory.resolve("figures.json");
+
+        String report = PeerProcess.regent(
+                "drill",
+                "--fault=stop",
+                "--acks=1",
+                "--pause=1",
+                "--expect=60000",
+                "--override=replica.fetch.min.bytes=1000000",
+                "--override=replica.fetch.wait.max.ms=400",
+                LOW_RATE,
+                NO_APPLICATIONS,
+                "--json=" + json);
+
+        assertThat(report)
+                .contains("with acks=1", "Nothing acknowledged was lost.")
+                .doesNotContain("idempotent");
+        assertThat(Files.readString(json)).contains("\"acks\" : \"1\"");
+    }
+
     @Tag("long")
     @Test
     void aSecuredClusterRestartsByTheProbeAndInMaintenance(@TempDir Path directory) throws Exception {

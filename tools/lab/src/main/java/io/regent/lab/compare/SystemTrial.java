@@ -3,6 +3,7 @@ package io.regent.lab.compare;
 import io.regent.admin.common.CommandFailure;
 import io.regent.lab.drill.Drill;
 import io.regent.lab.drill.DrillPlan;
+import io.regent.lab.drill.load.Acks;
 import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.report.DrillResult;
 import io.regent.lab.drill.system.ClusterShape;
@@ -117,6 +118,7 @@ final class SystemTrial {
                 (short) BROKERS,
                 BROKERS - 1,
                 PARTITIONS * DrillWorkload.DEFAULT_RATE_PER_PARTITION,
+                Acks.ALL,
                 false,
                 false);
         DrillPlan plan = new DrillPlan(

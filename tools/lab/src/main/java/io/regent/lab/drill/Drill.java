@@ -7,6 +7,7 @@ import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.TwoKills;
 import io.regent.lab.drill.fault.Victim;
+import io.regent.lab.drill.load.Acks;
 import io.regent.lab.drill.load.DirectWriter;
 import io.regent.lab.drill.load.DrillClients;
 import io.regent.lab.drill.load.DrillWorkload;
@@ -106,14 +107,15 @@ public final class Drill {
         view.println("Topic " + workload.topic() + ": " + Units.count(workload.partitions(), "partition") + ", "
                 + Units.count(workload.replicationFactor(), "replica") + ", min.insync.replicas "
                 + workload.minInsyncReplicas());
-        view.println("Load: " + workload.recordsPerSecond() + " records/s with acks=all, idempotent");
+        view.println("Load: " + workload.recordsPerSecond() + " records/s with acks=" + workload.acks()
+                + (workload.acks().isIdempotent() ? ", idempotent" : ""));
         WriteLedger ledger = new WriteLedger(workload.partitions());
         try (ClusterObserver observer = new ClusterObserver(cluster.clients(), cluster.voters(), workload.topic());
                 ControllerWatch watch = cluster.zooKeeper()
                         .map(connect -> new ControllerWatch(
                                 connect, cluster.clientSettings().zooKeeper()))
                         .orElse(null);
-                LoadGenerator load = new LoadGenerator(kafka.producer(), workload, ledger);
+                LoadGenerator load = new LoadGenerator(kafka.producer(workload.acks()), workload, ledger);
                 DirectWriter writer = new DirectWriter(cluster.clients(), workload);
                 LiveConsumer consumer = new LiveConsumer(kafka.groupConsumer(), workload);
                 TransferLoad transfers =
@@ -377,6 +379,17 @@ public final class Drill {
         return victim;
     }
 
+    /**
+     * Ends each partition with a record that has {@code acks=all}. Consumers do not see records that only the leader
+     * has, so the last ones would otherwise count as lost.
+     */
+    private void awaitReplication(WriteLedger ledger) {
+        try (LoadGenerator last = new LoadGenerator(kafka.producer(Acks.ALL), workload, ledger)) {
+            last.start();
+            last.finish();
+        }
+    }
+
     private DrillResult finish(
             WriteLedger ledger,
             LoadGenerator load,
@@ -391,6 +404,9 @@ public final class Drill {
         }
         applications.close();
         load.finish();
+        if (workload.acks() == Acks.LEADER) {
+            awaitReplication(ledger);
+        }
         view.load(null);
         Optional<TransferVerdict> transferred = transfers.map(running -> running.finish(waiter::await));
         ReadBack readBack = kafka.readBack(this::tick);

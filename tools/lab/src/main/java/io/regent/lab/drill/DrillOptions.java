@@ -12,6 +12,7 @@ import io.regent.lab.drill.fault.Fault;
 import io.regent.lab.drill.fault.LostSite;
 import io.regent.lab.drill.fault.Need;
 import io.regent.lab.drill.fault.Victim;
+import io.regent.lab.drill.load.Acks;
 import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.system.ClusterShape;
 import io.regent.lab.drill.system.Site;
@@ -109,6 +110,15 @@ final class DrillOptions {
             description =
                     "Records per second across all partitions (default: 50 per partition; 2 with eight or more brokers for each core and limits above 1s).")
     private Long rate;
+
+    @Option(
+            names = "--acks",
+            paramLabel = "ACKS",
+            defaultValue = "all",
+            description =
+                    "The acks of the drill's producer: all or 1 (default: all). With 1 it is not idempotent, and a"
+                            + " failover can lose acknowledged records, which fails the drill.")
+    private Acks acks;
 
     @Option(
             names = "--transactions",
@@ -472,6 +482,7 @@ final class DrillOptions {
                 replicationFactor,
                 minInsyncReplicas(plan),
                 rate == null ? defaultRate(plan) : rate,
+                acks,
                 transactions,
                 usesConsumerProtocol());
     }

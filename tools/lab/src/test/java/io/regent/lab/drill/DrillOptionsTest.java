@@ -3,9 +3,11 @@ package io.regent.lab.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.lab.drill.load.Acks;
 import io.regent.lab.drill.load.DrillWorkload;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -67,6 +69,20 @@ class DrillOptionsTest {
     @CsvSource({"--fault=second-kill --mode=zookeeper", "--fault=double-kill --mode=kraft --brokers=5"})
     void twoKillsArePossibleOnKafka(String words) {
         assertThat(check(words)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--fault=stop, ALL", "--acks=all, ALL", "--acks=1, LEADER"})
+    void theProducerWaitsForAllReplicasUnlessAcksIsOne(String word, Acks acks) {
+        DrillOptions options = CommandLine.populateCommand(new DrillOptions(2), word);
+
+        assertThat(options.workload(options.plan(null, Optional.empty())).acks())
+                .isEqualTo(acks);
+    }
+
+    @Test
+    void aProducerWithoutAcknowledgementsIsRefused() {
+        assertThatThrownBy(() -> check("--acks=0")).hasMessageContaining("--acks");
     }
 
     private static int check(String words) {

@@ -34,7 +34,8 @@ class PromisedDrillFilesTest {
                 "power-and-units",
                 "hosts-and-groups",
                 "past",
-                "restarts"
+                "restarts",
+                "acks"
             })
     void aFileHasTheSameOptionsAndSteps(String name) throws URISyntaxException {
         Tables.Table table = Tables.of(getClass(), "drill-plans.txt").section(name);

@@ -114,10 +114,11 @@ public final class DrillClients {
         return clients.admin(Map.of("client.id", CLIENT_ID));
     }
 
-    /** An idempotent producer with acks=all. Both are defaults, and explicit here because the drill depends on them. */
-    public Producer<byte[], byte[]> producer() {
+    /** A producer that is idempotent if these acknowledgements allow it. */
+    public Producer<byte[], byte[]> producer(Acks acks) {
         return clients.producer(
-                Map.of("client.id", CLIENT_ID, "acks", "all", "enable.idempotence", true), new ByteArraySerializer());
+                Map.of("client.id", CLIENT_ID, "acks", acks.toString(), "enable.idempotence", acks.isIdempotent()),
+                new ByteArraySerializer());
     }
 
     public Consumer<byte[], byte[]> groupConsumer() {

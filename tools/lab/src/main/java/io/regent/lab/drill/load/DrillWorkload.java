@@ -15,6 +15,7 @@ import java.util.Map;
  * @param replicationFactor replicas of each partition
  * @param minInsyncReplicas the topic's min.insync.replicas
  * @param recordsPerSecond over all partitions
+ * @param acks the setting of the producer of these records
  * @param transactions whether transfers in transactions run beside these records
  * @param consumerGroups whether groups of the consumer protocol (KIP-848) run beside them
  */
@@ -25,6 +26,7 @@ public record DrillWorkload(
         short replicationFactor,
         int minInsyncReplicas,
         long recordsPerSecond,
+        Acks acks,
         boolean transactions,
         boolean consumerGroups) {
     /**
@@ -39,6 +41,7 @@ public record DrillWorkload(
             short replicationFactor,
             int minInsyncReplicas,
             long recordsPerSecond,
+            Acks acks,
             boolean transactions,
             boolean consumerGroups) {
         long run = new SecureRandom().nextLong();
@@ -49,6 +52,7 @@ public record DrillWorkload(
                 replicationFactor,
                 minInsyncReplicas,
                 recordsPerSecond,
+                acks,
                 transactions,
                 consumerGroups);
     }

@@ -170,7 +170,7 @@ public final class DrillReport {
                         + Units.count(load.partitions(), "partition") + ", "
                         + Units.count(load.replicationFactor(), "replica"),
                 "min.insync.replicas " + load.minInsyncReplicas(),
-                Units.number(load.recordsPerSecond()) + " records/s, acks=all"
+                Units.number(load.recordsPerSecond()) + " records/s, acks=" + load.acks()
                         + (load.transactions() ? ", and transactions" : "")));
         drill.security().ifPresent(facts::add);
         return List.copyOf(facts);
@@ -270,7 +270,8 @@ public final class DrillReport {
                 .with("partitions", workload.partitions())
                 .with("replicationFactor", workload.replicationFactor())
                 .with("minInsyncReplicas", workload.minInsyncReplicas())
-                .with("recordsPerSecond", workload.recordsPerSecond());
+                .with("recordsPerSecond", workload.recordsPerSecond())
+                .with("acks", workload.acks().toString());
     }
 
     private static Document fields(Judgement judgement) {

@@ -1,5 +1,6 @@
 package io.regent.lab.drill.report;
 
+import io.regent.lab.drill.load.Acks;
 import io.regent.lab.drill.load.RecordAudit;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,8 @@ public final class DrillText {
 
     public static String conclusion(DrillResult result) {
         if (!result.verdict().nothingLost()) {
-            return "FAILED: " + result.verdict().lost() + " acknowledged records were lost."
+            return "FAILED: " + result.verdict().lost() + " acknowledged records were lost"
+                    + (result.workload().acks() == Acks.LEADER ? " with acks=1." : ".")
                     + causeOfLoss(result.verdict());
         }
         if (result.verdict().foreign() > 0) {

@@ -7,6 +7,7 @@ import io.regent.cli.common.VersionLine;
 import io.regent.lab.ReportText;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Acks;
 import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.RecordAudit;
 import io.regent.lab.drill.system.BrokerAddress;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.Test;
 class DrillTextTest {
     private static final long MS = 1_000_000;
     private static final long LIMIT_MS = 1_000;
-    private static final DrillWorkload WORKLOAD = new DrillWorkload("t", 1, 2, (short) 3, 2, 200, false, false);
+    private static final DrillWorkload WORKLOAD =
+            new DrillWorkload("t", 1, 2, (short) 3, 2, 200, Acks.ALL, false, false);
 
     private static DrillResult result(RecordAudit verdict, boolean recovered) {
         RoundResult round = round(160, recovered);

@@ -7,6 +7,7 @@ import io.regent.lab.PromisedTable;
 import io.regent.lab.ReportText;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Acks;
 import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.RecordAudit;
 import io.regent.lab.drill.system.BrokerAddress;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 class FailoverReportTest {
     private static final long MS = 1_000_000;
-    private static final DrillWorkload WORKLOAD = new DrillWorkload("t", 1, 2, (short) 3, 2, 200, false, false);
+    private static final DrillWorkload WORKLOAD =
+            new DrillWorkload("t", 1, 2, (short) 3, 2, 200, Acks.ALL, false, false);
 
     private static FailoverResult drill(String name, long lost, long... gapsMs) {
         List<RoundResult> rounds =

@@ -8,6 +8,7 @@ import io.regent.lab.drill.application.ClientProfile;
 import io.regent.lab.drill.application.Phase;
 import io.regent.lab.drill.fault.Expectation;
 import io.regent.lab.drill.fault.Stage;
+import io.regent.lab.drill.load.Acks;
 import io.regent.lab.drill.load.DrillWorkload;
 import io.regent.lab.drill.load.Gap;
 import io.regent.lab.drill.load.RecordAudit;
@@ -97,7 +98,7 @@ public final class SampleDrills {
         return new DrillResult(
                 name,
                 Optional.empty(),
-                new DrillWorkload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, false, false),
+                new DrillWorkload(name, 1, rounds[0].gaps().size(), (short) 3, 2, 600, Acks.ALL, false, false),
                 List.of(rounds),
                 rounds[0].longestGapsNanos(),
                 new RecordAudit(7_080, new RecordAudit.Unknown(0, 0), lost, 0, 0, 0, 0, List.of()),

@@ -28,6 +28,7 @@ final class Inspection implements AutoCloseable {
     private final Probes probes;
     private final ClientThreads threads;
     private final List<RackConsumer> consumers;
+    private final ElectionWatch elections = new ElectionWatch();
 
     Inspection(UnluckyCluster cluster, List<Placement> partitions, Journal journal, Violations violations) {
         this.cluster = cluster;
@@ -58,6 +59,12 @@ final class Inspection implements AutoCloseable {
         violations.expectNone(
                 "regent health is wrong about", () -> cluster.health().misstatements(now));
         violations.expectNone("Leaders or ISRs do not recover", () -> unsettled(now));
+        // The quiet time begins here, so that it passes during the other checks.
+        elections.restart();
+        journal.require(() -> {
+            observeElections();
+            return Optional.empty();
+        });
         // Some effects begin only with a write: a follower without room stays in its ISR until it lags.
         checkService(now);
         List<Placement> working = checkService(now);
@@ -75,6 +82,9 @@ final class Inspection implements AutoCloseable {
             Set<Placement> refusing = write(partitions).keySet();
             return refusing.isEmpty() ? List.of() : cluster.health().unexplained(now, refusing);
         });
+        if (now.promisesSteadyLeaders()) {
+            violations.expectNone("Leaders are elected although nothing changes", this::observeElections);
+        }
         journal.note(
                 "    %d of %d partitions had to work, and took writes".formatted(working.size(), partitions.size()));
     }
@@ -142,6 +152,14 @@ final class Inspection implements AutoCloseable {
             }
         }
         return found;
+    }
+
+    private List<String> observeElections() throws Exception {
+        Map<Placement, PartitionState> all = new LinkedHashMap<>();
+        for (Placement partition : partitions) {
+            all.put(partition, stateOf(partition));
+        }
+        return elections.observe(cluster.nodes().controller(), all, System.nanoTime());
     }
 
     private List<String> unread(List<RackConsumer> readers, List<Placement> written) {

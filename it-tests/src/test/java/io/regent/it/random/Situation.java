@@ -85,6 +85,13 @@ record Situation(Set<Integer> away, Set<Disk> full, Optional<WrongClock> clock, 
                 || (full.isEmpty() && running().size() > 1);
     }
 
+    /**
+     * Whether elections must end. Only this version's leaders tell the controller which successors are short of space.
+     */
+    boolean promisesSteadyLeaders() {
+        return runsOnlyRegent() || full.isEmpty();
+    }
+
     /** ZooKeeper may share a broker's machine, so only two other brokers outvote a broker's clock in records. */
     boolean promisesRightTimes() {
         return running(Program.REGENT).equals(Setup.BROKERS)

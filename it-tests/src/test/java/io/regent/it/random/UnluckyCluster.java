@@ -81,7 +81,8 @@ final class UnluckyCluster implements AutoCloseable {
         this.jars = jars;
         this.journal = journal;
         this.clocks = new WrongClocks(directory);
-        this.nodes = ItCluster.prepare(Setup.BROKERS.size(), SETTINGS, clocks.addTo(launcher));
+        this.nodes = ItCluster.prepare(
+                Setup.BROKERS.size(), Settings.merged(SETTINGS, ElectionWatch.SETTINGS), clocks.addTo(launcher));
     }
 
     ItCluster nodes() {

@@ -10,6 +10,7 @@ import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.node.RegentLauncher;
+import io.regent.metadata.PartitionState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -27,8 +28,10 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -156,6 +159,40 @@ class FullDiskIT {
 
     @Test
     @Order(3)
+    void aPreferredElectionPassesOverABrokerOnlyWhileItIsShortOfSpace() throws Exception {
+        TopicPartition partition = new TopicPartition("views", 0);
+        cluster.create(ItCluster.placed("views", List.of(BROKERS)));
+        Path filler = diskOf(1).resolve("filler");
+        try (AckedLoad views = AckedLoad.throughAnOutage(cluster, "views");
+                Admin admin = cluster.admin()) {
+            // Most of the reserve stays free, so the broker resigns but continues to follow.
+            Files.write(filler, new byte[(int) diskOf(1).toFile().getUsableSpace() - (5 << 20)]);
+
+            // On a busy machine an election may go ahead without the leader's report, and the broker then resigns
+            // again.
+            await().atMost(ItCluster.TIMEOUT).untilAsserted(() -> {
+                PartitionState before = cluster.awaitState(
+                        "broker 1 follows",
+                        "views",
+                        state -> state.leader() != 1 && state.isr().contains(1));
+                views.awaitMore(100);
+
+                var refusals = admin.electLeaders(ElectionType.PREFERRED, Set.of(partition))
+                        .partitions()
+                        .get();
+
+                assertThat(refusals.get(partition)).containsInstanceOf(PreferredLeaderNotAvailableException.class);
+                assertThat(cluster.awaitState("a state", "views", state -> true))
+                        .isEqualTo(before);
+            });
+        } finally {
+            Files.deleteIfExists(filler);
+        }
+        cluster.electPreferredLeaders("views");
+    }
+
+    @Test
+    @Order(4)
     void brokersStartWithoutAFreeByteOrABallastAndADeletionMakesRoomForANewTopic() throws Exception {
         cluster.create(ItCluster.placed("invoices", REPLICAS));
         cluster.create(ItCluster.placed("large", List.of(BROKERS)));
@@ -191,7 +228,7 @@ class FullDiskIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void aShortageConcernsOnlyThePartitionsOnItsDisk() throws Exception {
         cluster.create(ItCluster.placed("clicks", List.of(BROKERS)));
         for (int broker : List.of(2, 3)) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.KafkaJs;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.it.fixtures.Sarama;
 import io.regent.local.process.Signal;
 import io.regent.testing.Programs;
 import java.io.IOException;
@@ -45,7 +46,6 @@ class GroupClientsIT {
     private static final String TOPIC = "events";
     private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
     private static final Path SCRIPTS = Path.of("src", "test", "resources");
-    private static final Path DEBIAN_GO = Path.of("/usr/share/gocode");
 
     private final List<MembersProcess> clients = new ArrayList<>();
     private final Set<String> written = new HashSet<>();
@@ -88,22 +88,7 @@ class GroupClientsIT {
     @Test
     void librdkafkaKafkajsAndSaramaGoOn() throws Exception {
         Programs.require("kcat");
-        Programs.require("go");
-        Programs.requirePackage("golang-github-shopify-sarama-dev", DEBIAN_GO.resolve("src/github.com/Shopify/sarama"));
-        String sarama = "target/sarama-members";
-        PeerProcess.run(
-                        List.of(
-                                "env",
-                                "CGO_ENABLED=0",
-                                "GO111MODULE=off",
-                                "GOPATH=" + DEBIAN_GO,
-                                "go",
-                                "build",
-                                "-o",
-                                sarama,
-                                SCRIPTS.resolve("sarama-members.go").toString()),
-                        "")
-                .succeeded();
+        String sarama = Sarama.build("sarama-members");
         start("kafkajs", List.of("node", KafkaJs.install("kafkajs-members.js").toString()));
         start("librdkafka", List.of("sh", SCRIPTS.resolve("kcat-members.sh").toString()));
         start("sarama", List.of(sarama));

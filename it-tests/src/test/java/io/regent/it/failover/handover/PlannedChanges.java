@@ -1,0 +1,128 @@
+package io.regent.it.failover.handover;
+
+import io.regent.it.fixtures.Commands;
+import io.regent.it.fixtures.ItCluster;
+import io.regent.it.fixtures.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Moves the leaders of three brokers in every planned way, while clients write to a topic each. One thread. */
+final class PlannedChanges implements AutoCloseable {
+    static final List<Integer> BROKERS = List.of(1, 2, 3);
+    static final int PARTITIONS = 12;
+
+    /** With these settings, leaders move only when a test causes it. */
+    static final Map<String, String> SETTINGS =
+            Map.of("auto.leader.rebalance.enable", "false", "min.insync.replicas", "2");
+
+    /** With these settings, a follower gets records only every 400 ms, and so is 200 ms behind on average. */
+    static final Map<String, String> LAGGING_FOLLOWERS =
+            Map.of("replica.fetch.min.bytes", "1000000", "replica.fetch.wait.max.ms", "400");
+
+    private static final String UNREPORTED = "has not reported in time";
+
+    enum Way {
+        STOP,
+        MAINTENANCE,
+        PREFERRED_ELECTION,
+        REASSIGNMENT
+    }
+
+    /**
+     * What one change cost one client.
+     *
+     * @param isUnreported whether the controller went ahead without a leader's report
+     */
+    record Cost(String client, Way way, Tally tally, boolean isUnreported) {}
+
+    private final ItCluster cluster;
+    private final Path commandConfig;
+    private final List<TalliedLoad> loads = new ArrayList<>();
+    private int unreported;
+
+    PlannedChanges(ItCluster cluster, Path directory) throws IOException {
+        this.cluster = cluster;
+        this.commandConfig = Settings.write(directory.resolve("command.properties"), cluster.clientSettings());
+    }
+
+    /** Starts the clients, and waits until they write. */
+    void start(int recordsPerSecond, WriterProgram... programs) throws Exception {
+        for (WriterProgram program : programs) {
+            cluster.create(ItCluster.placed(program.name(), replicas(0, 1, 2)));
+            loads.add(new TalliedLoad(cluster, program, program.name(), PARTITIONS, recordsPerSecond));
+        }
+        for (TalliedLoad load : loads) {
+            load.take();
+        }
+    }
+
+    /** Returns the replicas of all partitions, given as distances from each one's first leader. */
+    static List<List<Integer>> replicas(Integer... distances) {
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> Stream.of(distances)
+                        .map(distance -> BROKERS.get((partition + distance) % BROKERS.size()))
+                        .toList())
+                .toList();
+    }
+
+    /** Restarts a broker, and gives it its leaders back. */
+    List<Cost> restart(int broker) throws Exception {
+        cluster.shutDown(broker);
+        List<Cost> costs = new ArrayList<>(costsOf(Way.STOP));
+        cluster.restore();
+        loads.forEach(load -> cluster.awaitIsr(load.topic(), BROKERS.size()));
+        loads.forEach(load -> cluster.electPreferredLeaders(load.topic()));
+        costs.addAll(costsOf(Way.PREFERRED_ELECTION));
+        return costs;
+    }
+
+    /** Has a broker enter maintenance and leave it. */
+    List<Cost> maintain(int broker) throws Exception {
+        List<Cost> costs = new ArrayList<>();
+        for (String action : List.of("enter", "leave")) {
+            Commands.run(
+                            "maintenance",
+                            action,
+                            Integer.toString(broker),
+                            "--zookeeper=" + cluster.local().state().zooKeeperConnect(),
+                            "--command-config=" + commandConfig)
+                    .succeeded();
+            costs.addAll(costsOf(Way.MAINTENANCE));
+        }
+        return costs;
+    }
+
+    /** Removes each leader's replica, replaces the next leader's with a new one, and restores the first assignment. */
+    List<Cost> reassign() throws Exception {
+        List<Cost> costs = new ArrayList<>();
+        for (List<List<Integer>> target : List.of(replicas(1, 2), replicas(0, 2), replicas(0, 1, 2))) {
+            for (TalliedLoad load : loads) {
+                cluster.reassign(load.topic(), target);
+            }
+            loads.forEach(load -> cluster.awaitReassigned(load.topic(), target));
+            costs.addAll(costsOf(Way.REASSIGNMENT));
+        }
+        return costs;
+    }
+
+    private List<Cost> costsOf(Way way) throws Exception {
+        int before = unreported;
+        List<Cost> costs = new ArrayList<>();
+        for (TalliedLoad load : loads) {
+            Tally tally = load.take();
+            unreported = cluster.linesWith(UNREPORTED).size();
+            costs.add(new Cost(load.topic(), way, tally, unreported > before));
+        }
+        return costs;
+    }
+
+    @Override
+    public void close() {
+        loads.forEach(TalliedLoad::close);
+    }
+}

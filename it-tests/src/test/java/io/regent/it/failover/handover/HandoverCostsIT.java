@@ -13,6 +13,7 @@ import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
+import io.regent.it.fixtures.PeerProxies;
 import io.regent.it.fixtures.Settings;
 import io.regent.lab.node.SlowDisks;
 import io.regent.local.cluster.NodeName;
@@ -24,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,9 +93,12 @@ class HandoverCostsIT {
     }
 
     @Test
-    void nothingIsLostWithLaggingSuccessors() throws Exception {
-        try (ItCluster cluster = ItCluster.start(3, Settings.merged(SETTINGS, PlannedChanges.LAGGING_FOLLOWERS))) {
-            assertNoWayLoses("lagging successors", cluster, BROKERS, WriterProgram.librdkafka("acks=1"));
+    void nothingIsLostWithALaggingSuccessor() throws Exception {
+        try (PeerProxies proxies = new PeerProxies();
+                ItCluster cluster = ItCluster.startZooKeeperFor(3, SETTINGS, new RegentLauncher())) {
+            int leader = PlannedChanges.startWithLaggingSuccessor(cluster, proxies);
+            assertNoWayLoses(
+                    "lagging successor", cluster, Collections.nCopies(3, leader), WriterProgram.librdkafka("acks=1"));
         }
     }
 

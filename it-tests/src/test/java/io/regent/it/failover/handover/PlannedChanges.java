@@ -2,6 +2,7 @@ package io.regent.it.failover.handover;
 
 import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.fixtures.PeerProxies;
 import io.regent.it.fixtures.Settings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,9 +21,7 @@ final class PlannedChanges implements AutoCloseable {
     static final Map<String, String> SETTINGS =
             Map.of("auto.leader.rebalance.enable", "false", "min.insync.replicas", "2");
 
-    /** With these settings, a follower gets records only every 400 ms, and so is 200 ms behind on average. */
-    static final Map<String, String> LAGGING_FOLLOWERS =
-            Map.of("replica.fetch.min.bytes", "1000000", "replica.fetch.wait.max.ms", "400");
+    private static final int ONE_WAY_DELAY_MS = 100;
 
     private static final String UNREPORTED = "has not reported in time";
 
@@ -48,6 +47,20 @@ final class PlannedChanges implements AutoCloseable {
     PlannedChanges(ItCluster cluster, Path directory) throws IOException {
         this.cluster = cluster;
         this.commandConfig = Settings.write(directory.resolve("command.properties"), cluster.clientSettings());
+    }
+
+    /**
+     * Starts the brokers, of which the two that are not the controller need 200 ms for each fetch from each other.
+     * Returns the one whose successor is the other.
+     */
+    static int startWithLaggingSuccessor(ItCluster cluster, PeerProxies proxies) throws IOException {
+        proxies.addTo(cluster);
+        cluster.restore();
+        int leader = cluster.controller().brokerId() % BROKERS.size() + 1;
+        int successor = leader % BROKERS.size() + 1;
+        proxies.between(leader, successor).slowDown(Integer.MAX_VALUE, ONE_WAY_DELAY_MS);
+        proxies.between(successor, leader).slowDown(Integer.MAX_VALUE, ONE_WAY_DELAY_MS);
+        return leader;
     }
 
     /** Starts the clients, and waits until they write. */

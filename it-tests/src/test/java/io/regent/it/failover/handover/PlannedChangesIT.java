@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.failover.handover.PlannedChanges.Cost;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.fixtures.PeerProxies;
 import io.regent.it.fixtures.Settings;
+import io.regent.local.node.RegentLauncher;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,14 +30,14 @@ class PlannedChangesIT {
     @Test
     void noStopElectionMaintenanceOrReassignmentLosesARecord(@TempDir Path directory) throws Exception {
         // Silence is not reported, so that a busy machine causes no failover.
-        Map<String, String> settings = Settings.merged(
-                PlannedChanges.SETTINGS,
-                PlannedChanges.LAGGING_FOLLOWERS,
-                Map.of("regent.failure.silence.timeout.ms", "0"));
-        try (ItCluster cluster = ItCluster.start(3, settings);
+        Map<String, String> settings =
+                Settings.merged(PlannedChanges.SETTINGS, Map.of("regent.failure.silence.timeout.ms", "0"));
+
+        try (PeerProxies proxies = new PeerProxies();
+                ItCluster cluster = ItCluster.startZooKeeperFor(3, settings, new RegentLauncher());
                 PlannedChanges changes = new PlannedChanges(cluster, directory)) {
+            int broker = PlannedChanges.startWithLaggingSuccessor(cluster, proxies);
             changes.start(RECORDS_PER_SECOND, WriterProgram.librdkafka("acks=1"));
-            int broker = cluster.controllerFirst().getLast();
 
             List<Cost> losses = new ArrayList<>(lossesOf(() -> changes.restart(broker)));
             losses.addAll(lossesOf(() -> changes.maintain(broker)));

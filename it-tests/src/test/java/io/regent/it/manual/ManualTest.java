@@ -47,6 +47,8 @@ class ManualTest {
             "FetcherStats",
             "GroupCoordinatorShard",
             "Histogram",
+            "PurgeTopicsFromClient",
+            "UnconfirmedHandoverCount",
             "IllegalArgumentException",
             "IllegalStateException",
             "KafkaServer",

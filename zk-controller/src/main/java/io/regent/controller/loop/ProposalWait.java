@@ -4,7 +4,7 @@ import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Handover;
-import io.regent.controller.core.event.Proposal;
+import io.regent.controller.core.event.LeaderProposal;
 import io.regent.controller.core.event.ProposedStep;
 import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.port.HandoverQuestion.Readiness;
@@ -70,7 +70,7 @@ final class ProposalWait {
             IntConsumer unconfirmed,
             Consumer<Event> events) {}
 
-    private record Question(long id, List<Proposal> proposals) {}
+    private record Question(long id, List<LeaderProposal> proposals) {}
 
     private final Context context;
     private final Handover rest;
@@ -79,12 +79,12 @@ final class ProposalWait {
     private final long startMs;
 
     /** The time from which the leader of each open proposal is asked. */
-    private final Map<Proposal, Long> open = new LinkedHashMap<>();
+    private final Map<LeaderProposal, Long> open = new LinkedHashMap<>();
 
     private final Map<Integer, Question> questions = new HashMap<>();
     private final Map<Integer, Long> lastReportMs = new HashMap<>();
-    private final List<Proposal> cleared = new ArrayList<>();
-    private final List<Proposal> refused = new ArrayList<>();
+    private final List<LeaderProposal> cleared = new ArrayList<>();
+    private final List<LeaderProposal> refused = new ArrayList<>();
     private List<PartitionId> others;
     private long firstAnswerMs;
     private boolean awaitsDecision;
@@ -107,7 +107,7 @@ final class ProposalWait {
         step.proposals().forEach(this::add);
     }
 
-    private void add(Proposal proposal) {
+    private void add(LeaderProposal proposal) {
         open.put(
                 proposal,
                 nowMs()
@@ -122,9 +122,9 @@ final class ProposalWait {
         long nowMs = nowMs();
         boolean isOverdue = nowMs - startMs >= MAX_STEP_MS;
         long nextPollMs = HandoverPacer.RECHECK_MS;
-        Map<Integer, List<Proposal>> byLeader = new TreeMap<>();
-        List<Proposal> unconfirmed = new ArrayList<>();
-        for (Proposal proposal : List.copyOf(open.keySet())) {
+        Map<Integer, List<LeaderProposal>> byLeader = new TreeMap<>();
+        List<LeaderProposal> unconfirmed = new ArrayList<>();
+        for (LeaderProposal proposal : List.copyOf(open.keySet())) {
             long askedMs = nowMs - open.get(proposal);
             if (!proposal.isCurrentIn(image)
                     || (askedMs >= 0 && !image.askedLeaders().contains(proposal.leader()))) {
@@ -149,12 +149,12 @@ final class ProposalWait {
         }
     }
 
-    private boolean involvesSlowBroker(Proposal proposal) {
+    private boolean involvesSlowBroker(LeaderProposal proposal) {
         return slow.contains(proposal.leader()) || slow.contains(proposal.successor());
     }
 
-    private void goAhead(List<Proposal> unconfirmed) {
-        for (Proposal proposal : unconfirmed) {
+    private void goAhead(List<LeaderProposal> unconfirmed) {
+        for (LeaderProposal proposal : unconfirmed) {
             if (!involvesSlowBroker(proposal)) {
                 Long reportMs = lastReportMs.get(proposal.leader());
                 boolean leaderResponds = reportMs != null && nowMs() - reportMs < TIMEOUT_MS / 2;
@@ -174,12 +174,12 @@ final class ProposalWait {
         context.unconfirmed().accept(unconfirmed.size());
     }
 
-    private void ask(int leader, List<Proposal> proposals) {
+    private void ask(int leader, List<LeaderProposal> proposals) {
         if (questions.containsKey(leader)) {
             return;
         }
         SortedMap<PartitionId, HandoverQuestion.Successor> successors = new TreeMap<>();
-        for (Proposal each : proposals) {
+        for (LeaderProposal each : proposals) {
             successors.put(
                     each.partition(),
                     new HandoverQuestion.Successor(each.leaderEpoch(), each.successor(), each.isLastChoice()));
@@ -202,7 +202,7 @@ final class ProposalWait {
         if (!report.partitions().isEmpty()) {
             lastReportMs.put(report.brokerId(), nowMs());
         }
-        for (Proposal proposal : question.proposals()) {
+        for (LeaderProposal proposal : question.proposals()) {
             Readiness readiness = report.partitions().getOrDefault(proposal.partition(), Readiness.BEHIND);
             if (readiness != Readiness.BEHIND && open.containsKey(proposal)) {
                 answer(proposal, readiness == Readiness.UNFIT && !proposal.isLastChoice() ? refused : cleared);
@@ -211,7 +211,7 @@ final class ProposalWait {
         passOnAnswers();
     }
 
-    private void answer(Proposal proposal, List<Proposal> answers) {
+    private void answer(LeaderProposal proposal, List<LeaderProposal> answers) {
         if (!hasAnswers()) {
             firstAnswerMs = nowMs();
         }
@@ -239,10 +239,11 @@ final class ProposalWait {
     /** Takes the core's decision on this wait's event, before that decision is durable. */
     void decided(Event.ProposalsAnswered event, Decision decision) {
         awaitsDecision = false;
-        List<Proposal> further =
+        List<LeaderProposal> further =
                 decision.followUps().proposed().map(ProposedStep::proposals).orElse(List.of());
         further.forEach(this::add);
-        Set<PartitionId> continued = further.stream().map(Proposal::partition).collect(Collectors.toSet());
+        Set<PartitionId> continued =
+                further.stream().map(LeaderProposal::partition).collect(Collectors.toSet());
         Map<Integer, SortedMap<PartitionId, Integer>> withdrawn = new TreeMap<>();
         Stream.concat(event.cleared().proposals().stream(), event.refused().stream())
                 .filter(each -> each.isCurrentIn(decision.image()) && !continued.contains(each.partition()))

@@ -308,7 +308,7 @@ public sealed interface Event {
      * @param refused the proposals whose leaders have called the successor unfit
      * @param isLast whether the step has no other open proposal
      */
-    record ProposalsAnswered(Handover rest, ProposedStep cleared, List<Proposal> refused, boolean isLast)
+    record ProposalsAnswered(Handover rest, ProposedStep cleared, List<LeaderProposal> refused, boolean isLast)
             implements Event {}
 
     /**

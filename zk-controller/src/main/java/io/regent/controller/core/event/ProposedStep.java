@@ -11,4 +11,4 @@ import java.util.Set;
  *     clients of a topic are usually disturbed once
  * @param unready the brokers that lead only if no other can
  */
-public record ProposedStep(List<Proposal> proposals, List<PartitionId> others, Set<Integer> unready) {}
+public record ProposedStep(List<LeaderProposal> proposals, List<PartitionId> others, Set<Integer> unready) {}

@@ -7,7 +7,7 @@ import io.regent.controller.core.decision.DecisionBuilder;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Handover;
-import io.regent.controller.core.event.Proposal;
+import io.regent.controller.core.event.LeaderProposal;
 import io.regent.controller.core.event.ProposedStep;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
@@ -92,13 +92,13 @@ public record Handovers(ControllerSettings settings, Term term) {
         Handover.Cause cause = event.rest().cause();
         PlannedChanges changes = new PlannedChanges(builder, settings, cause);
         Set<Integer> unready = event.cleared().unready();
-        List<Proposal> further = new ArrayList<>();
-        for (Proposal cleared : event.cleared().proposals()) {
+        List<LeaderProposal> further = new ArrayList<>();
+        for (LeaderProposal cleared : event.cleared().proposals()) {
             changes.propose(cleared.partition(), unready, cleared.unfit())
                     .filter(needed -> !needed.equals(cleared))
                     .ifPresentOrElse(further::add, () -> changes.make(cleared.partition(), unready, cleared.unfit()));
         }
-        for (Proposal refused : event.refused()) {
+        for (LeaderProposal refused : event.refused()) {
             if (cause.electsPreferred()) {
                 builder.warnOfPartition("skipping the preferred leader election of " + refused.partition() + ": broker "
                         + refused.successor() + " is short of disk space");
@@ -158,7 +158,7 @@ public record Handovers(ControllerSettings settings, Term term) {
     }
 
     private static ProposedStep stepOf(PlannedChanges changes, List<PartitionId> partitions, Set<Integer> unready) {
-        List<Proposal> proposals = new ArrayList<>();
+        List<LeaderProposal> proposals = new ArrayList<>();
         List<PartitionId> others = new ArrayList<>();
         for (PartitionId partition : partitions) {
             changes.propose(partition, unready, Set.of()).ifPresentOrElse(proposals::add, () -> others.add(partition));

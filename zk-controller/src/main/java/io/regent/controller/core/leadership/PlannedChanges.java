@@ -4,7 +4,7 @@ import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.DecisionBuilder;
 import io.regent.controller.core.decision.ElectedLeader;
 import io.regent.controller.core.event.Handover;
-import io.regent.controller.core.event.Proposal;
+import io.regent.controller.core.event.LeaderProposal;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
@@ -27,7 +27,7 @@ public final class PlannedChanges {
         this.cause = cause;
     }
 
-    /** Whether replacing this leader needs a {@link Proposal}. */
+    /** Whether replacing this leader needs a {@link LeaderProposal}. */
     static boolean needsProposal(ClusterImage now, PartitionState state) {
         return now.isLive(state.leader()) && (now.askedLeaders().contains(state.leader()) || mayLackEpochs(now, state));
     }
@@ -51,11 +51,11 @@ public final class PlannedChanges {
     }
 
     /** Returns the proposal that must precede the partition's change, if any. */
-    Optional<Proposal> propose(PartitionId partition, Set<Integer> unready, Set<Integer> unfit) {
+    Optional<LeaderProposal> propose(PartitionId partition, Set<Integer> unready, Set<Integer> unfit) {
         PartitionState state = now.state(partition);
         return needsProposal(now, state)
                 ? successor(partition, passedOver(partition, unready, unfit))
-                        .map(id -> new Proposal(partition, state.leader(), state.leaderEpoch(), id, unfit))
+                        .map(id -> new LeaderProposal(partition, state.leader(), state.leaderEpoch(), id, unfit))
                 : Optional.empty();
     }
 

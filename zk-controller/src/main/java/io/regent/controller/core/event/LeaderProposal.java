@@ -10,7 +10,7 @@ import java.util.Set;
  *
  * @param unfit the successors that the leader has refused so far
  */
-public record Proposal(PartitionId partition, int leader, int leaderEpoch, int successor, Set<Integer> unfit) {
+public record LeaderProposal(PartitionId partition, int leader, int leaderEpoch, int successor, Set<Integer> unfit) {
     /** Whether the successor is named although the leader has refused it, because there is no other. */
     public boolean isLastChoice() {
         return unfit.contains(successor);

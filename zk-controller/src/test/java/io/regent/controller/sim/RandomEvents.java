@@ -37,6 +37,7 @@ final class RandomEvents {
     private static final int LONGEST_CUT_MS = 25_000;
 
     private static final int LONGEST_IDLE_MS = 20_000;
+    private static final int LONGEST_SHORTAGE_MS = 20_000;
     private static final int LONGEST_MISTAKE_MS = 30_000;
 
     private static final int LONGEST_REFUSAL_MS = 3_000;
@@ -80,6 +81,9 @@ final class RandomEvents {
         }
         if (!world.hasFixedTopics() && clock.oneIn(3)) {
             operators.happen();
+        }
+        if (clock.oneIn(20)) {
+            runShortOfSpace();
         }
         // Few of the other new topics meet a drained broker.
         if (!world.storedPlan().marks().drained().isEmpty() && clock.oneIn(6)) {
@@ -182,6 +186,13 @@ final class RandomEvents {
             case 5 -> idleProducers();
             default -> misconfigure();
         }
+    }
+
+    private void runShortOfSpace() {
+        SimNode node = node();
+        int ms = clock.chance(LONGEST_SHORTAGE_MS);
+        world.trace().add("node " + node.id() + " is short of space for " + ms + " ms");
+        node.runShortOfSpace(ms);
     }
 
     private void idleProducers() {

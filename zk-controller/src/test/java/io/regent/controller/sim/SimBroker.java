@@ -1,6 +1,8 @@
 package io.regent.controller.sim;
 
 import io.regent.controller.link.transport.BrokerResponse;
+import io.regent.controller.link.transport.HandoverTags;
+import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
 import io.regent.controller.sim.check.SafetyChecks;
 import io.regent.metadata.KnownBrokers;
@@ -8,6 +10,7 @@ import io.regent.metadata.LeaderRecovery;
 import io.regent.metadata.LogEnd;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,7 @@ public final class SimBroker {
 
     private final SimNode node;
     private final SimWorld world;
+    private final SimHolds holds;
     private final SafetyChecks safetyChecks;
     private final BrokerSafetyChecks brokerWitness;
     private final Map<PartitionId, SimDisk.Stored> disk;
@@ -104,15 +108,28 @@ public final class SimBroker {
         /** Whether the replica has led in this process, or has had all records of a leader. */
         public boolean hasCaughtUp;
 
+        /** The offset after the last record that may have been written with acks=1, also to an earlier leader. */
+        int acksOneEnd;
+
+        /** How far each follower has fetched in this leader epoch. */
+        final Map<Integer, Integer> fetchedOffsets = new HashMap<>();
+
+        Optional<SimHolds.Hold> hold = Optional.empty();
+
         Replica(Uuid topicId, SimLog log) {
             this.topicId = topicId;
             this.log = log;
+        }
+
+        public boolean hasExpiredHold(long nowMs) {
+            return hold.filter(each -> nowMs >= each.untilMs()).isPresent();
         }
     }
 
     SimBroker(SimNode node, SimWorld world, SimDisk disk) {
         this.node = node;
         this.world = world;
+        this.holds = new SimHolds(world, node);
         this.safetyChecks = world.safetyChecks();
         this.brokerWitness = world.brokerSafetyChecks();
         this.disk = disk.stored();
@@ -124,6 +141,10 @@ public final class SimBroker {
 
     public SortedMap<PartitionId, UpdateMetadataPartitionState> metadata() {
         return metadata;
+    }
+
+    SimHolds holds() {
+        return holds;
     }
 
     public Set<Integer> liveBrokers() {
@@ -287,6 +308,11 @@ public final class SimBroker {
         replicas.put(partition, replica);
         if (canFollow(state.leader()) || state.leader() == node.id()) {
             stored.reached(state.leaderEpoch());
+            if (state.leaderEpoch() > replica.leaderEpoch) {
+                holds.end(partition, replica);
+                replica.fetchedOffsets.clear();
+                replica.acksOneEnd = replica.log.records().size();
+            }
             apply(state, replica);
         }
         if (state.leader() == node.id()) {
@@ -333,6 +359,10 @@ public final class SimBroker {
     }
 
     private StopReplicaResponse stopReplica(StopReplicaRequest request, Errors error) {
+        Optional<HandoverQuestion> question = HandoverTags.questionIn(request);
+        if (error == Errors.NONE && question.isPresent() && node.knowsHandovers()) {
+            return holds.respond(question.get());
+        }
         StopReplicaResponseData data = new StopReplicaResponseData().setErrorCode(error.code());
         if (error == Errors.NONE) {
             request.partitionStates()

@@ -104,6 +104,11 @@ final class SimLink implements BrokerConnection, SimNetwork.Connection {
     }
 
     @Override
+    public boolean knowsHandovers() {
+        return to.knowsHandovers();
+    }
+
+    @Override
     public CompletableFuture<Boolean> knowsBrokers() {
         return call(() -> {
             boolean knows = !to.broker().liveBrokers().isEmpty();

@@ -102,6 +102,8 @@ public final class SimNode {
     /** Until when the process is too busy with its start to respond to heartbeats, even if it has registered. */
     private long busyUntilMs;
 
+    private long shortOfSpaceUntilMs;
+
     SimNode(SimWorld world, int id, boolean speaksOldest, SimRole role) {
         this.world = world;
         this.id = id;
@@ -119,6 +121,20 @@ public final class SimNode {
 
     BrokerRules rules() {
         return role.isKafka() ? world.kafkaRules() : BrokerRules.REGENT;
+    }
+
+    /** Whether the broker knows the question before a planned change. Some of Regent's stand for older releases. */
+    public boolean knowsHandovers() {
+        return !role.isKafka() && !usesOldestVersions && world.isOfThisRelease(id);
+    }
+
+    /** Makes leaders call this broker an unfit successor for some time. It still fetches, and does not resign. */
+    void runShortOfSpace(long ms) {
+        shortOfSpaceUntilMs = world.clock().nowMs() + ms;
+    }
+
+    boolean isShortOfSpace() {
+        return world.clock().nowMs() < shortOfSpaceUntilMs;
     }
 
     boolean usesOldestVersions() {
@@ -172,7 +188,7 @@ public final class SimNode {
                 || world.misconfiguration().is(missingRight);
     }
 
-    boolean isStopping() {
+    public boolean isStopping() {
         return stopping;
     }
 
@@ -243,7 +259,7 @@ public final class SimNode {
     }
 
     /** Whether the process exists, running or paused. */
-    boolean isUp() {
+    public boolean isUp() {
         return process != null && !process.isDead();
     }
 
@@ -447,12 +463,14 @@ public final class SimNode {
 
     /** Whether it has been stopping, or without a session or a process of its registration, at any time since then. */
     public boolean wasGoneSince(long sinceMs) {
+        return stopping || hasLostSessionSince(sinceMs);
+    }
+
+    /** Whether it has been without a session or a process of its registration at any time since then. */
+    public boolean hasLostSessionSince(long sinceMs) {
         boolean isUnregistered = role.isKafka()
                 && world.zooKeeper().agreed().get(registrationPath()).isEmpty();
-        return stopping
-                || isUnregistered
-                || goneMs >= sinceMs
-                || !world.zooKeeper().isAlive(registeredSession);
+        return isUnregistered || goneMs >= sinceMs || !world.zooKeeper().isAlive(registeredSession);
     }
 
     public boolean hasHadNoSessionSince(long sinceMs) {

@@ -7,9 +7,9 @@ import java.util.Map;
 
 /**
  * The producers of all partitions. Each partition has an idempotent one with acks=all, which repeats its record at
- * every leader until it is acknowledged, and one with acks=1, which writes meanwhile.
+ * every leader until it is acknowledged, and one with acks=1, whose records have odd numbers.
  */
-final class SimProducers {
+public final class SimProducers {
 
     private final SimClock clock;
     private final SimCounters counters;
@@ -31,16 +31,30 @@ final class SimProducers {
         idleUntilMs = clock.nowMs() + ms;
     }
 
-    /** Writes to a leader that accepts writes. It appends a repeated record only if its log lacks it. */
+    /** Writes with acks=all to a leader that accepts writes. It appends a repeated record only if its log lacks it. */
     void writeTo(PartitionId partition, SimBroker.Replica led) {
         Integer repeated = unacknowledged.get(partition);
         if (repeated != null && !led.log.contains(repeated)) {
             counters.reach(Situation.RECORD_RETRIED);
             led.log.append(repeated, led.leaderEpoch);
-        } else if (clock.nowMs() >= idleUntilMs) {
-            unacknowledged.putIfAbsent(partition, records);
-            led.log.append(records++, led.leaderEpoch);
+        } else if (repeated == null && clock.nowMs() >= idleUntilMs) {
+            int record = 2 * records++;
+            unacknowledged.put(partition, record);
+            led.log.append(record, led.leaderEpoch);
         }
+    }
+
+    /** Writes with acks=1 to a leader that accepts such writes. Returns whether the producer had a record. */
+    boolean writeWithAcksOne(SimBroker.Replica led) {
+        if (clock.nowMs() < idleUntilMs) {
+            return false;
+        }
+        led.log.append(2 * records++ + 1, led.leaderEpoch);
+        return true;
+    }
+
+    public static boolean hasAcksOne(int record) {
+        return record % 2 == 1;
     }
 
     /** The leader acknowledges all records of its log with acks=all, a repeated one as a duplicate. */

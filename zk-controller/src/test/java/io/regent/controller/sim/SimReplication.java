@@ -74,6 +74,7 @@ final class SimReplication {
         }
         if (node.acceptsWrites(partition, replica)) {
             world.producers().writeTo(partition, replica);
+            broker.holds().write(partition, replica);
             world.acknowledgedByLeaderOnly(node, partition, replica);
         }
         boolean recovers = replica.recovery == LeaderRecovery.RECOVERING;

@@ -9,6 +9,7 @@ import io.regent.controller.port.Candidacy;
 import io.regent.controller.search.BrokerRules;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
 import io.regent.controller.sim.check.ElectionChecks;
+import io.regent.controller.sim.check.HandoverChecks;
 import io.regent.controller.sim.check.MaintenanceChecks;
 import io.regent.controller.sim.check.MoveChecks;
 import io.regent.controller.sim.check.RecordChecks;
@@ -69,6 +70,7 @@ public final class SimWorld implements AutoCloseable {
     private final BrokerSafetyChecks brokerSafetyChecks;
     private final RecordChecks recordChecks;
     private final ElectionChecks electionChecks;
+    private final HandoverChecks handoverChecks;
     private final Suspicions suspicions;
     private final int minIsr;
     private final SimCounters counters = new SimCounters(this);
@@ -149,6 +151,7 @@ public final class SimWorld implements AutoCloseable {
         this.zooKeeper = new SimZooKeeper(clock);
         this.recordChecks = new RecordChecks(this);
         this.electionChecks = new ElectionChecks(this);
+        this.handoverChecks = new HandoverChecks(this);
         this.suspicions = new Suspicions(clock);
         this.moveChecks = new MoveChecks(this);
         this.network = new SimNetwork(clock);
@@ -159,6 +162,7 @@ public final class SimWorld implements AutoCloseable {
         zooKeeper.observe(suspicions::agreed);
         zooKeeper.observe(electionChecks::agreed);
         zooKeeper.observe(recordChecks::agreed);
+        zooKeeper.observe(handoverChecks::agreed);
         zooKeeper.observe(counters::agreed);
         zooKeeper.observe(throttleChecks::agreed);
         zooKeeper.observe(moveChecks::agreed);
@@ -274,6 +278,10 @@ public final class SimWorld implements AutoCloseable {
 
     RecordChecks recordChecks() {
         return recordChecks;
+    }
+
+    HandoverChecks handoverChecks() {
+        return handoverChecks;
     }
 
     ElectionChecks electionChecks() {
@@ -452,6 +460,7 @@ public final class SimWorld implements AutoCloseable {
         if (follows) {
             following.log.follow(led.log);
             following.hasCaughtUp = true;
+            led.fetchedOffsets.put(follower, led.log.records().size());
         }
         return follows;
     }
@@ -564,6 +573,7 @@ public final class SimWorld implements AutoCloseable {
         trace.add("no more failures from here on");
         misconfiguration.correct();
         producers.idleFor(0);
+        nodes.values().forEach(node -> node.runShortOfSpace(0));
         network.setLossy(false);
         zooKeeper.recover();
         zooKeeper.slowDown(0, false);

@@ -77,6 +77,10 @@ final class Simulation {
         world.heal();
     }
 
+    static void disturbedHandovers(SimWorld world) {
+        new DisturbedHandovers(world).run();
+    }
+
     static Result run(Consumer<SimWorld> history, long seed, boolean traced) {
         try (SimWorld world = new SimWorld(seed, traced)) {
             String violation = "";

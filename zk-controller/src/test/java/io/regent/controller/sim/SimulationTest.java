@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs whole clusters through random failures, with a short and a long history for each seed. A seed that fails is run
- * again with its trace, which is written to {@code target/simulation-seed-N.txt}.
+ * Runs whole clusters through random failures, with two short histories and a long one for each seed. A seed that fails
+ * is run again with its trace, which is written to {@code target/simulation-seed-N.txt}.
  *
  * <p>{@code -Dsim.seeds=N -Dsim.seed=S} runs N seeds from seed S on, and {@code -Dsim.happenings=H} sets the number of
  * random events in each.
@@ -72,8 +72,8 @@ class SimulationTest {
 
     private static void simulate(long firstSeed, int count) throws Exception {
         List<Simulation.Result> results = new ArrayList<>();
-        for (Consumer<SimWorld> history :
-                List.<Consumer<SimWorld>>of(Simulation::lastingCut, Simulation::randomEvents)) {
+        for (Consumer<SimWorld> history : List.<Consumer<SimWorld>>of(
+                Simulation::lastingCut, Simulation::disturbedHandovers, Simulation::randomEvents)) {
             List<Simulation.Result> ofHistory = runAll(history, firstSeed, count);
             assertAllAreWell(history, ofHistory);
             results.addAll(ofHistory);
@@ -89,7 +89,7 @@ class SimulationTest {
         Multiset<Situation> situations = EnumMultiset.create(Situation.class);
         results.forEach(result -> situations.addAll(result.situations()));
         LOG.warn("Other situations: {}", situations);
-        assertThat(results).hasSize(2 * count);
+        assertThat(results).hasSize(3 * count);
         if (count >= THOROUGH_SEEDS) {
             // The seeds must reach these rare situations.
             assertThat(counts.silent()).as(counts.toString()).isPositive();

@@ -32,7 +32,7 @@ class ShortBrokerTest {
     Path dir;
 
     @Test
-    void aShortBrokerGivesUpItsPartitionAfterEachElection() throws Exception {
+    void aShortBrokerGivesUpItsPartitionAndIsNotElectedAgain() throws Exception {
         try (TestCluster cluster = new TestCluster(dir)) {
             BrokerServer first = cluster.start(1);
             cluster.start(2, SHORT);
@@ -47,13 +47,14 @@ class ShortBrokerTest {
                         .get();
                 TopicPartition orders = new TopicPartition("orders", 0);
 
-                // The election is needed, and succeeds, only after broker 2 has resigned.
+                // The election is needed only after broker 2 has resigned.
                 await().atMost(TIMEOUT)
-                        .until(() -> admin.electLeaders(ElectionType.PREFERRED, Set.of(orders))
-                                .partitions()
-                                .get()
-                                .get(orders)
-                                .isEmpty());
+                        .untilAsserted(() -> assertThat(admin.electLeaders(ElectionType.PREFERRED, Set.of(orders))
+                                        .partitions()
+                                        .get()
+                                        .get(orders))
+                                .hasValueSatisfying(refusal ->
+                                        assertThat(refusal).hasMessageContaining("replica 2 is short of disk space")));
 
                 assertThat(producer.send(new ProducerRecord<>("orders", new byte[1])))
                         .succeedsWithin(TIMEOUT);

@@ -155,13 +155,24 @@ final class ActiveTerm {
 
     /** Passes on the live brokers. Until the cluster is loaded, they only learn who the controller is. */
     void observeBrokers() {
+        List<BrokerRegistration> live = peers.get().live();
         if (loaded) {
-            add(peers.get().observation());
+            if (!hasLeftToStop(live)) {
+                add(peers.get().observation());
+            }
             return;
         }
-        List<BrokerRegistration> live = peers.get().live();
         ports.link().setLiveBrokers(term, live);
         announce(core.controllerAnnouncement(live));
+    }
+
+    /**
+     * Whether this node has deregistered after its controlled shutdown, and is about to resign. It leaves that change
+     * to its successor: as the last survivor, it would remove itself from the ISRs that it shares with dead brokers.
+     */
+    private boolean hasLeftToStop(List<BrokerRegistration> live) {
+        return image.isShuttingDown(term.controllerId())
+                && live.stream().noneMatch(broker -> broker.id() == term.controllerId());
     }
 
     /**

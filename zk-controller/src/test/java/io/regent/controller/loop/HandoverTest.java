@@ -250,6 +250,20 @@ class HandoverTest extends HandoverFixture {
         assertThat(errors(response)).containsExactly(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, true", "3, false"})
+    void aControllerDecidesOnEveryStoppedBrokersDepartureButItsOwn(int stopped, boolean staysInImage) {
+        given(Map.of("a", 1));
+        var unused = stop(stopped);
+        respondFor(5, 1);
+
+        deliver(new StoreEvent.BrokersObserved(
+                brokers().stream().filter(broker -> broker.id() != stopped).toList()));
+        pass(0);
+
+        assertThat(loop.status().image().isLive(stopped)).isEqualTo(staysInImage);
+    }
+
     @Test
     void twoBrokersStopAtOnce() {
         given(Map.of("a", 3 * STEP));

@@ -5,6 +5,7 @@ import io.regent.controller.core.decision.BrokerQuery;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Decision;
 import io.regent.controller.core.decision.DecisionCheck;
+import io.regent.controller.core.decision.FollowUps;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.Event;
@@ -94,7 +95,18 @@ record RegentTerm(Controller controller, ClusterImage image, List<BrokerQuery> q
         open.addAll(decision.followUps().queries());
         open.removeIf(query -> !decision.image().isLive(query.brokerId(), query.brokerEpoch()));
         OptionalLong started = decision.followUps().timeoutTick();
-        return new RegentTerm(controller, decision.image(), open, started.isPresent() ? started : timeoutTick);
+        RegentTerm next =
+                new RegentTerm(controller, decision.image(), open, started.isPresent() ? started : timeoutTick);
+        return continuation(decision.followUps()).map(next::step).orElse(next);
+    }
+
+    /** Returns the event with which the loop continues a handover after its waits, which take no time here. */
+    private static Optional<Event> continuation(FollowUps after) {
+        return after.proposed()
+                .<Event>map(step -> new Event.ProposalsAnswered(after.handover().orElseThrow(), step, List.of(), true))
+                .or(() -> after.handover()
+                        .filter(rest -> rest.size() > 0)
+                        .map(rest -> new Event.HandoverStepDue(rest, 0, Set.of(), Set.of())));
     }
 
     RegentTerm responded(BrokerQuery query, Event response) {

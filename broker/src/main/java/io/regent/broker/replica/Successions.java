@@ -60,22 +60,21 @@ public final class Successions {
 
     private Readiness prepare(LeaderState leader, int controllerEpoch, Successor successor) {
         int id = successor.brokerId();
-        if (!successor.isLastChoice()) {
-            if (!leader.knowsSpaceOf(id)) {
-                return Readiness.BEHIND;
-            }
-            if (leader.isShort(id)) {
-                leader.hold().endIfUnconfirmed();
-                wakeWrites(leader);
-                return Readiness.UNFIT;
-            }
+        boolean mayBeUnfit = !successor.isLastChoice() && !leader.knowsSpaceOf(id);
+        if (!successor.isLastChoice() && leader.isShort(id)) {
+            leader.hold().endIfUnconfirmed();
+            wakeWrites(leader);
+            return Readiness.UNFIT;
         }
         if (!holdsWrites) {
-            return Readiness.READY;
+            return mayBeUnfit ? Readiness.BEHIND : Readiness.READY;
         }
+        // The hold does not wait for the successor's first fetch in this epoch, which Kafka may delay for a second.
         leader.hold().begin(controllerEpoch);
         OptionalLong end = leader.provenEndOf(id);
-        return end.isPresent() && leader.hold().confirm(end.getAsLong()) ? Readiness.READY : Readiness.BEHIND;
+        return !mayBeUnfit && end.isPresent() && leader.hold().confirm(end.getAsLong())
+                ? Readiness.READY
+                : Readiness.BEHIND;
     }
 
     private void wakeWrites(LeaderState leader) {

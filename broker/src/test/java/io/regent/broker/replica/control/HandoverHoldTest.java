@@ -227,9 +227,9 @@ class HandoverHoldTest {
         broker.replicas.successions().setHoldsWrites(holdsWrites);
         broker.lead(5, 1, 2, 3);
         assertThat(ask(5, 2)).isEqualTo(BEHIND);
-        assertThat(write().errors()).containsExactly(NONE);
+        assertThat(write().waits()).as("a write is held before the first fetch").isEqualTo(holdsWrites);
 
-        follow(broker, 2, 1);
+        follow(broker, 2, 0);
         partition.reportSpace(2, true);
         assertThat(ask(5, 2)).isEqualTo(UNFIT);
         assertThat(write().errors()).containsExactly(NONE);

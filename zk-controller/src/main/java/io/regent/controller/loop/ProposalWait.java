@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -228,12 +229,30 @@ final class ProposalWait {
         if (awaitsDecision || !hasAnswers() || (!isLast && nowMs() - firstAnswerMs < GATHER_MS)) {
             return;
         }
+        List<LeaderProposal> due = takeDue();
+        if (due.isEmpty() && refused.isEmpty()) {
+            return;
+        }
         awaitsDecision = true;
-        ProposedStep step = new ProposedStep(List.copyOf(cleared), isLast ? others : List.of(), unready);
+        ProposedStep step = new ProposedStep(due, isLast ? others : List.of(), unready);
         context.events().accept(new Event.ProposalsAnswered(rest, step, List.copyOf(refused), isLast));
         others = isLast ? List.of() : others;
-        cleared.clear();
         refused.clear();
+    }
+
+    /**
+     * Removes and returns the cleared proposals that may be carried out now. The reassignments of one topic wait for
+     * each other: they write the same znode, so separate commits would take turns, and could outlast the holds.
+     */
+    private List<LeaderProposal> takeDue() {
+        Set<String> waiting = rest.cause() == Handover.Duty.REASSIGNMENT
+                ? open.keySet().stream().map(each -> each.partition().topic()).collect(Collectors.toSet())
+                : Set.of();
+        Predicate<LeaderProposal> isDue =
+                each -> !waiting.contains(each.partition().topic());
+        List<LeaderProposal> due = cleared.stream().filter(isDue).toList();
+        cleared.removeIf(isDue);
+        return due;
     }
 
     /** Takes the core's decision on this wait's event, before that decision is durable. */

@@ -122,6 +122,22 @@ class ProposalWaitTest extends HandoverFixture {
     }
 
     @Test
+    void theReassignmentsOfOneTopicEndTogetherAndDelayNoOtherTopic() {
+        given(Map.of("a", 2, "b", 1));
+        Set<PartitionId> all = Set.of(FIRST, new PartitionId("a", 1), new PartitionId("b", 0));
+        leader = (partition, successor) -> partition.equals(FIRST) ? Readiness.BEHIND : Readiness.READY;
+        var unused = submit(new ControllerRequests.AlterReassignments(
+                new TreeMap<>(Maps.asMap(all, partition -> Optional.of(Replicas.of(1, 3))))));
+        leadersRespondFor(100);
+        assertThat(ledBy(1)).isOne();
+
+        leader = (partition, successor) -> Readiness.READY;
+        leadersRespondFor(10);
+
+        assertThat(ledBy(1)).isEqualTo(3);
+    }
+
+    @Test
     void aPreferredElectionSkipsAnUnfitReplicaAndSaysSo() {
         given(Map.of("a", 2));
         leader = (partition, successor) -> partition.equals(FIRST) ? Readiness.UNFIT : Readiness.READY;

@@ -2,6 +2,7 @@ package io.regent.controller.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -239,6 +240,7 @@ class RollCallTest extends PeerFixture {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
+        logger.setLevel(Level.WARN);
         try {
             die(4);
             answer(2);
@@ -254,6 +256,7 @@ class RollCallTest extends PeerFixture {
                     .contains("node 3 rests on an accusation");
         } finally {
             logger.detachAppender(log);
+            logger.setLevel(null);
         }
     }
 

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * open.
  *
  * <p>The leader holds writes back from the first question until it learns of the next epoch. So an answered proposal
- * waits neither for other proposals nor for earlier commits, and one that the core drops is withdrawn. Only one event
- * awaits its decision at a time, and each leader has one question at a time.
+ * waits neither for other proposals nor for earlier commits, except in {@link #takeDue}. One that the core drops is
+ * withdrawn. Only one event awaits its decision at a time, and each leader has one question at a time.
  */
 final class ProposalWait {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalWait.class);

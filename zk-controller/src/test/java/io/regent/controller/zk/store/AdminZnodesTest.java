@@ -7,6 +7,7 @@ import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ErrorCode;
 import io.regent.controller.core.event.Outcome;
+import io.regent.controller.link.FakeBroker;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
 import io.regent.metadata.ProducerIdBlock;
@@ -73,13 +74,15 @@ class AdminZnodesTest {
         await().atMost(PATIENCE).until(() -> !zk.exists(path));
     }
 
-    /** Registers a broker that does nothing. */
+    /** Registers a broker that only responds, since the controller elects none that it cannot reach. */
     private void register(int broker) throws Exception {
+        int port = zk.own(new FakeBroker()).port();
         zk.createEphemeral(
                 "/brokers/ids/" + broker,
                 "{\"version\":4,\"listener_security_protocol_map\":{\"PLAINTEXT\":\"PLAINTEXT\"},"
-                        + "\"endpoints\":[\"PLAINTEXT://127.0.0.1:9\"],\"host\":\"127.0.0.1\",\"port\":9,"
-                        + "\"jmx_port\":-1,\"timestamp\":\"1\"}");
+                        + "\"endpoints\":[\"PLAINTEXT://127.0.0.1:" + port + "\"],\"host\":\"127.0.0.1\",\"port\":"
+                        + port
+                        + ",\"jmx_port\":-1,\"timestamp\":\"1\"}");
     }
 
     @Test

@@ -57,6 +57,9 @@ public final class PartitionReader {
         FetchDataInfo data = diverging.isPresent()
                 ? FetchDataInfo.empty(wanted.fetchOffset)
                 : log.read(wanted.fetchOffset, limits.maxBytes, params.isolation, limits.minOneMessage);
+        if (params.isFromFollower() && diverging.isEmpty()) {
+            log.damage().requireRightEpoch(wanted.fetchOffset);
+        }
         return new LogReadInfo(data, diverging, highWatermark, logStart, logEnd, lastStable);
     }
 

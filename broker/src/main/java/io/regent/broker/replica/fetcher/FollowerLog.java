@@ -2,6 +2,7 @@ package io.regent.broker.replica.fetcher;
 
 import io.regent.broker.log.FollowerAppend;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.batch.ConfirmedBatches;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.replica.Partition;
 import java.util.Map;
@@ -31,7 +32,8 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch,
      */
     public LogAppendInfo replicate(MemoryRecords records, long leaderHighWatermark, long leaderLogStart) {
         return whileFollowing(log -> {
-            LogAppendInfo info = FollowerAppend.append(log, records, leaderEpoch, this::restartAt);
+            LogAppendInfo info = FollowerAppend.append(
+                    log, ConfirmedBatches.of(records, leaderHighWatermark), leaderEpoch, this::restartAt);
             // A new leader's high watermark may lag behind its predecessor's, but committed records stay committed.
             if (Math.min(leaderHighWatermark, log.logEndOffset()) > log.highWatermark()) {
                 log.updateHighWatermark(leaderHighWatermark);

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
@@ -343,7 +344,7 @@ final class LogAppender {
                 config.maxSegmentMs(), config.segmentSize, info.maxTimestamp(), info.lastOffset(), bytes, nowMs);
         LogSegment active = store.activeForAppend();
         // shouldRoll checks that the indexes have room for one entry, which is enough only for a single batch.
-        if (!active.shouldRoll(params)
+        if (!shouldRoll(active, params)
                 && !store.space().last().isLargeSegment(active.size())
                 && (checked.batchCount() == 1
                         || hasIndexRoom(active, IndexRoom.entriesFor(bytes, store.smallestIndexInterval())))) {
@@ -359,6 +360,15 @@ final class LogAppender {
                 ? info.lastOffset() - Integer.MAX_VALUE
                 : info.firstOffset();
         return roll(OptionalLong.of(first));
+    }
+
+    /** A segment's age comes from its first batch. If that header is damaged, writes continue in a new segment. */
+    private static boolean shouldRoll(LogSegment active, RollParams params) throws IOException {
+        try {
+            return active.shouldRoll(params);
+        } catch (KafkaException | IllegalArgumentException | IndexOutOfBoundsException damaged) {
+            return true;
+        }
     }
 
     /** Maps the new indexes before any record is written, so that a failure leaves nothing to undo. */

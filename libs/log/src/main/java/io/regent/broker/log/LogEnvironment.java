@@ -11,8 +11,10 @@ import io.regent.common.ExpiryClock;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -39,6 +41,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
  * @param pendingWrites by log directory; see {@link #writesIn}
  * @param spaces by log directory; see {@link #spaceIn}
  * @param violationListener is told in the background when a log has violated an invariant
+ * @param damageListeners are told in the background when a log's {@link LogDamage} has changed
  */
 public record LogEnvironment(
         Time time,
@@ -55,7 +58,8 @@ public record LogEnvironment(
         LongAdder appendedBytes,
         ConcurrentMap<String, PendingWrites> pendingWrites,
         ConcurrentMap<String, DiskSpace> spaces,
-        AtomicReference<Consumer<TopicPartition>> violationListener) {
+        AtomicReference<Consumer<TopicPartition>> violationListener,
+        List<Consumer<TopicPartition>> damageListeners) {
 
     /** Creates an environment with a new {@link TailCache} and new {@link PacedWrites}. */
     public LogEnvironment(
@@ -81,7 +85,8 @@ public record LogEnvironment(
                 new LongAdder(),
                 new ConcurrentHashMap<>(),
                 new ConcurrentHashMap<>(),
-                new AtomicReference<>(partition -> {}));
+                new AtomicReference<>(partition -> {}),
+                new CopyOnWriteArrayList<>());
     }
 
     /** The writes that show whether the disk of a log directory has stalled. */

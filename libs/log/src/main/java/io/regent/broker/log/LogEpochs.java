@@ -75,6 +75,12 @@ final class LogEpochs extends LeaderEpochFileCache {
         }
     }
 
+    /** Whether this is the newest epoch, and had begun by the offset. False means only that this is not known. */
+    boolean isInNewest(int epoch, long offset) {
+        EpochEntry known = newest;
+        return known != null && known.epoch == epoch && known.startOffset <= offset;
+    }
+
     private void add(int epoch, long startOffset) {
         if (epoch < latestEpoch().orElse(epoch)) {
             fallOffset = startOffset;

@@ -1,17 +1,22 @@
 package io.regent.broker.log;
 
 import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.files.DamageNotes;
 import io.regent.broker.log.files.LogDirNames;
 import io.regent.broker.log.files.LogListing;
 import io.regent.broker.log.files.MetadataFiles;
 import io.regent.broker.log.files.ResumePoint;
 import io.regent.broker.log.files.ResumePointFile;
 import io.regent.broker.log.files.RollNote;
+import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.log.segment.IndexEnds;
+import io.regent.broker.log.segment.OffsetLookup;
+import io.regent.broker.log.segment.SegmentWalk;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
@@ -37,9 +43,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens one partition's log from its directory: finishes or undoes interrupted work, rebuilds damaged indexes,
- * truncates an incomplete end after an unclean shutdown, and adapts leader epochs and producer state to the remaining
- * records. Used by one thread, once per log; nothing else may touch the directory meanwhile. It never trusts what lies
- * above the recovery point after an unclean shutdown.
+ * truncates an incomplete end after an unclean shutdown, keeps the flushed records behind a damaged batch, and adapts
+ * leader epochs and producer state to the remaining records. Used by one thread, once per log; nothing else may touch
+ * the directory meanwhile. It never trusts what lies above the recovery point after an unclean shutdown.
  */
 public final class LogLoader {
     /** The maximum number of splits before loading fails. Each split repairs one segment. */
@@ -84,8 +90,16 @@ public final class LogLoader {
     /** Whether the directory may have producer snapshots that {@link #listing} lacks. */
     private boolean mayHaveNewSnapshots;
 
-    /** The ends of the indexes that are trusted, by base offset. */
-    private final Map<Long, IndexEnds> indexEnds = new HashMap<>();
+    /** The end of the last segment, if that needs no recovery. */
+    private OptionalLong trustedEnd = OptionalLong.empty();
+
+    private NavigableSet<Long> baseOffsets = new TreeSet<>();
+
+    /** The offsets at which loading has met damage. */
+    private final List<Long> damaged = new ArrayList<>();
+
+    /** Whether a transaction index lacks an abort, and damage has kept it from being derived. */
+    private boolean lacksAbort;
 
     /** The point at which the recovery of its segment begins. */
     private Optional<ResumePoint> resumePoint = Optional.empty();
@@ -113,6 +127,11 @@ public final class LogLoader {
         /** Creates the entries of a log that the cleaner has not compacted. */
         public Checkpoints(boolean clean, long logStartOffset, long recoveryPoint) {
             this(clean, logStartOffset, recoveryPoint, OptionalLong.empty());
+        }
+
+        /** The offset below which all records have reached the disk. */
+        long flushedTo() {
+            return clean ? Long.MAX_VALUE : recoveryPoint;
         }
     }
 
@@ -160,11 +179,20 @@ public final class LogLoader {
         SegmentStore store = new SegmentStore(dir, config, loader.segments, environment, loaded);
         PartitionLog log = new PartitionLog(environment, store, loader.epochs, loader.producers, loaded, storedId);
         log.tombstones().load(listing);
+        if (loader.lacksAbort) {
+            log.damage().doubtTransactionsFrom(log.logStartOffset());
+        }
+        log.findDamage(DamageNotes.read(listing), loader.damaged);
         topicId.ifPresent(log::assignTopicId);
         return new Opened(log, loader.truncated);
     }
 
     private SegmentStore.LoadedLog load() throws IOException {
+        OptionalLong missing = MissingSegments.replaceIn(listing, stored);
+        if (missing.isPresent()) {
+            damaged.add(missing.getAsLong());
+            listing = LogListing.of(dir);
+        }
         listing = new InterruptedSwaps(dir, config, environment.time()).finishOrUndo(listing);
         for (File file : listing.endingIn(LogFileUtils.DELETED_FILE_SUFFIX)) {
             RollNote.parse(file).ifPresent(note -> notes.put(note.baseOffset(), note));
@@ -231,7 +259,9 @@ public final class LogLoader {
                 .filter(found -> epochs.nonEmpty() || found.last().end() == 0);
         Optional<LogSegment> segment = point.flatMap(found -> segments.get(found.baseOffset()))
                 .filter(found -> listing.has(found.offsetIndexFile()) && listing.has(found.timeIndexFile()));
-        if (segment.isPresent() && point.get().matches(segment.get())) {
+        if (segment.isPresent()
+                && point.get().matches(segment.get())
+                && flushedDamage(segment.get(), point).isEmpty()) {
             resumePoint = point;
         } else {
             ResumePointFile.withdraw(dir);
@@ -278,10 +308,15 @@ public final class LogLoader {
             producers.snapshots().deleteStrays(segments.baseOffsets());
         }
         if (atEnd.isEmpty()) {
-            // The recovery of a segment deletes the later snapshots, so their absence proves nothing then.
+            // The recovery of a segment deletes the later snapshots, and damage prevents new ones, so their absence
+            // proves nothing then.
 
             new ProducerStateLoader(segments, environment.clock())
-                    .rebuild(producers, logStart, end, origin.clean() && !rebuilt);
+                    .rebuild(
+                            producers,
+                            logStart,
+                            end,
+                            origin.clean() && !rebuilt && !listing.names().contains(DamageNotes.NAME));
         }
         producers.dateLoadedProducers(segments, environment.clock().earlierMs());
     }
@@ -307,13 +342,13 @@ public final class LogLoader {
 
     private void split(LogSegment overflowed) throws IOException {
         resumePoint = Optional.empty();
-        indexEnds.clear();
+        trustedEnd = OptionalLong.empty();
         deleteSnapshots(files.split(overflowed, dir, config));
     }
 
     /** Opens the segments in ascending order, because a segment's transactions may depend on earlier segments. */
     private void openSegments() throws IOException {
-        NavigableSet<Long> baseOffsets = listing.baseOffsets();
+        baseOffsets = listing.baseOffsets();
         for (File file : listing.endingIn("index")) {
             if (SegmentFiles.isIndexFile(file)
                     && !baseOffsets.contains(LogFileUtils.offsetFromFile(file))
@@ -341,7 +376,14 @@ public final class LogLoader {
         }
         try {
             segment.sanityCheck(!listing.has(segment.timeIndexFile()));
-            indexEnds.put(baseOffset, IndexEnds.requireWritten(segment));
+            IndexEnds ends = IndexEnds.requireWritten(segment);
+            if (baseOffset == baseOffsets.last() && !trustEnd(segment, ends)) {
+                LOG.warn(
+                        "The end of {} disagrees with its indexes or its checkpoint; recovering that segment",
+                        segment.log().file());
+                segment = unmapped(segment);
+                recover(segment);
+            }
         } catch (NoSuchFileException e) {
             LOG.warn("{}. Rebuilding the index from the log file.", e.getMessage());
             segment = unmapped(segment);
@@ -354,19 +396,81 @@ public final class LogLoader {
         segments.add(segment);
     }
 
+    /** After a clean shutdown, the log ends at its recovery point, unless that checkpoint is missing. */
+    private boolean trustEnd(LogSegment last, IndexEnds ends) throws IOException {
+        trustedEnd = ends.nextOffsetOf(last).stream()
+                .filter(end -> end == stored.recoveryPoint() || stored.recoveryPoint() <= last.baseOffset())
+                .findFirst();
+        return trustedEnd.isPresent();
+    }
+
     private LogSegment unmapped(LogSegment segment) {
         return SegmentOpener.withUnmappedIndexes(segment, config, environment.time());
     }
 
-    /** Rebuilds a segment's indexes and truncates it at the first corrupt batch. */
+    /** The base offset of the next segment, which may not be open yet. */
+    private Optional<Long> nextBase(LogSegment segment) {
+        return segments.contains(segment.baseOffset())
+                ? segments.higherSegment(segment.baseOffset()).map(LogSegment::baseOffset)
+                : Optional.ofNullable(baseOffsets.higher(segment.baseOffset()));
+    }
+
+    private List<DamagedRange> flushedDamage(LogSegment segment, Optional<ResumePoint> from) throws IOException {
+        var extent =
+                new SegmentWalk.Extent(segment.baseOffset(), nextBase(segment).orElse(Long.MAX_VALUE), segment.size());
+        return FlushedDamage.in(new OffsetLookup(segment, extent), from, stored.flushedTo());
+    }
+
+    /** Rebuilds a segment's indexes, and truncates it at the first corrupt batch that is no {@link FlushedDamage}. */
     private void recover(LogSegment segment) throws IOException {
+        List<DamagedRange> damage = flushedDamage(segment, Optional.empty());
+        if (!damage.isEmpty()) {
+            recoverAround(segment, damage);
+            return;
+        }
         if (recoveredProducers.isEmpty()) {
             recoveredProducers = Optional.of(newProducers());
         }
         ProducerStates scratch = recoveredProducers.get();
         new ProducerStateLoader(segments, environment.clock())
                 .rebuildBefore(segment, scratch, origin.logStartOffset(), config.compact);
-        recoverFrom(segment, scratch, Optional.empty());
+        if (scratch.isComplete()) {
+            recoverFrom(segment, scratch, Optional.empty());
+        } else {
+            recoverAround(segment, List.of());
+        }
+    }
+
+    /** Recovers a segment in or before which damage may hide a marker. Its transaction index and the snapshots stay. */
+    private void recoverAround(LogSegment segment, List<DamagedRange> damage) throws IOException {
+        damage.forEach(range -> damaged.add(range.firstOffset()));
+        if (!damage.isEmpty() && damage.getLast().position() == segment.size()) {
+            // Only the present indexes show that the file has lost its end.
+            boolean unused = segment.offsetIndexFile().createNewFile();
+            return;
+        }
+        RecoveredTransactions.Kept transactions = new RecoveredTransactions.Kept(segment);
+        SegmentRecovery recovery = recoveryOf(segment, transactions);
+        recovery.skip(damage);
+        SegmentRecovery.Result result = recovery.runRepeatably();
+        segment.txnIndex().truncateTo(result.nextOffset());
+        lacksAbort |= transactions.lacksAbort();
+        apply(segment, recovery, result, Optional.empty());
+    }
+
+    private SegmentRecovery recoveryOf(LogSegment segment, RecoveredTransactions transactions) {
+        rebuilt = true;
+        return new SegmentRecovery(
+                segment,
+                config.indexInterval,
+                transactions,
+                epochs,
+                stored.flushedTo(),
+                nextBase(segment).orElse(stored.recoveryPoint()));
+    }
+
+    private boolean isActive(LogSegment segment) {
+        return segments.lastSegment().filter(segment::equals).isPresent();
     }
 
     /** Recovers what follows the point. A segment that is still sealed is left as it is. */
@@ -405,11 +509,9 @@ public final class LogLoader {
 
     private void recoverFrom(LogSegment segment, ProducerStates scratch, Optional<ResumePoint> from)
             throws IOException {
-        rebuilt = true;
-        long flushedTo = stored.clean() ? Long.MAX_VALUE : stored.recoveryPoint();
-        SegmentRecovery recovery = new SegmentRecovery(segment, config.indexInterval, scratch, epochs, flushedTo);
+        SegmentRecovery recovery = recoveryOf(segment, new RecoveredTransactions.Derived(segment, scratch));
         from.ifPresent(recovery::skipTo);
-        boolean isActive = segments.lastSegment().filter(segment::equals).isPresent();
+        boolean isActive = isActive(segment);
         // Every start after a crash recovers the active segment, so its indexes can be overwritten in place.
         SegmentRecovery.Result result = isActive ? recovery.run() : recovery.runRepeatably();
         // Let the producer state drop the completed transactions.
@@ -419,6 +521,14 @@ public final class LogLoader {
             // incomplete snapshot.
             scratch.takeSnapshot();
         }
+        apply(segment, recovery, result, from);
+    }
+
+    /** Truncates the log as a segment's recovery has found necessary, and makes a rolled segment durable. */
+    private void apply(
+            LogSegment segment, SegmentRecovery recovery, SegmentRecovery.Result result, Optional<ResumePoint> from)
+            throws IOException {
+        boolean isActive = isActive(segment);
         recovered.put(segment.baseOffset(), result);
         if (result.truncatedBytes() > 0) {
             LOG.warn(
@@ -434,8 +544,8 @@ public final class LogLoader {
             discardAfter(segment);
             segment.log().truncateTo(segment.size() - result.truncatedBytes());
         }
-        boolean mayHaveChanged =
-                result.truncatedBytes() > 0 || (!stored.clean() && (isActive || result.nextOffset() >= flushedTo));
+        boolean mayHaveChanged = result.truncatedBytes() > 0
+                || (!stored.clean() && (isActive || result.nextOffset() >= stored.flushedTo()));
         if (mayHaveChanged
                 && segment.size() > 0
                 && (!recovery.foundTimestamps() || FileTimes.beginsInOldFormat(segment))) {
@@ -510,8 +620,7 @@ public final class LogLoader {
         if (result != null) {
             return result.nextOffset();
         }
-        IndexEnds ends = indexEnds.get(segment.baseOffset());
-        return ends == null ? segment.readNextOffset() : ends.nextOffsetOf(segment);
+        return trustedEnd.isPresent() ? trustedEnd.getAsLong() : segment.readNextOffset();
     }
 
     private void discard(List<LogSegment> toDelete) throws IOException {

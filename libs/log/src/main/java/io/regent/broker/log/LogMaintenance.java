@@ -2,6 +2,8 @@ package io.regent.broker.log;
 
 import io.regent.broker.log.disk.FileShortage;
 import io.regent.broker.log.disk.FreeSpace;
+import io.regent.broker.log.segment.BatchHeader;
+import io.regent.broker.log.segment.DamagedRange;
 import io.regent.common.Blocking;
 import java.io.File;
 import java.io.IOException;
@@ -41,6 +43,8 @@ public final class LogMaintenance {
     private final LogEpochs epochs;
     private final ProducerStates producers;
     private final Watermarks watermarks;
+    private final BatchSearch batches;
+    private final LogDamage damage;
     private final ProducerStateLoader producerLoader;
     private final ProducerSnapshots snapshots;
     private final ResumePoints resumePoints;
@@ -58,6 +62,8 @@ public final class LogMaintenance {
             LogEpochs epochs,
             ProducerStates producers,
             Watermarks watermarks,
+            BatchSearch batches,
+            LogDamage damage,
             Optional<LogOffsetMetadata> resumePoint,
             LogEnvironment environment) {
         this.lock = store.lock();
@@ -65,6 +71,8 @@ public final class LogMaintenance {
         this.epochs = epochs;
         this.producers = producers;
         this.watermarks = watermarks;
+        this.batches = batches;
+        this.damage = damage;
         this.producerLoader = new ProducerStateLoader(store.segments(), environment.clock());
         this.snapshots = new ProducerSnapshots(producers, store.segments());
         this.resumePoints = new ResumePoints(store, producers, resumePoint);
@@ -197,6 +205,36 @@ public final class LogMaintenance {
 
     private void rebuildProducers(long end) throws IOException {
         watermarks.changeTransactions(() -> producerLoader.rebuild(producers, watermarks.logStartOffset(), end, false));
+        noteSkippedDamage();
+    }
+
+    /**
+     * Notes the damage that the producers' replay has skipped. It may hide the marker of a transaction that is still
+     * open, whose records the producer's next abort would then cover.
+     */
+    void noteSkippedDamage() throws IOException {
+        for (DamagedRange range : producers.skipped()) {
+            batches.verify(store.segments().get(range.segment()).orElseThrow(), range.firstOffset(), 0);
+            producers.transactions().open().stream()
+                    .mapToLong(open -> open.firstOffset.messageOffset)
+                    .filter(first -> first < range.firstOffset())
+                    .forEach(damage::doubtTransactionsFrom);
+        }
+    }
+
+    /** Replays the producers again, once the damage that their last replay has skipped is gone. */
+    void completeProducers() throws IOException {
+        assert store.isLocked();
+        if (producers.isComplete()) {
+            return;
+        }
+        long from = producers.skipped().getFirst().firstOffset();
+        if (damage.ranges().stream().noneMatch(range -> range.losesRecords() && range.endOffset() > from)) {
+            // A state that is exactly at the log end would not be reloaded.
+            producers.setEndOffset(store.endOffset() + 1);
+            rebuildProducers(store.endOffset());
+            damage.addScanRequest(from, Long.MAX_VALUE);
+        }
     }
 
     boolean raiseLogStart(long offset, LogStartOffsetIncrementReason reason) {
@@ -217,6 +255,7 @@ public final class LogMaintenance {
             watermarks.raiseLogStart(offset);
             LOG.info("Advancing the log start offset of {} to {}: {}", store.topicPartition(), offset, reason);
             epochs.truncateFromStartAsyncFlush(offset);
+            damage.logStartRose();
 
             return true;
         }
@@ -258,6 +297,7 @@ public final class LogMaintenance {
         raiseLogStart(newStart, LogStartOffsetIncrementReason.SegmentDeletion);
         LOG.info("Retention rule {} deletes {} segments of {}", retention, toDelete.size(), store.topicPartition());
         store.remove(toDelete);
+        damage.forgetRemoved();
         deleteSnapshots(toDelete);
         return toDelete.size();
     }
@@ -290,25 +330,40 @@ public final class LogMaintenance {
                     return Truncated.FLUSHED;
                 });
             }
-            boolean flushed = offset < store.recoveryPoint();
-            // Without producers there is nothing to replay, unless the truncation removes the marker of an expired one.
-            boolean staysEmpty = producers.isEmpty()
-                    && !LogEnvironment.readingFiles(() -> producerLoader.mayHaveProducersFrom(offset));
-            // Only this part counts as a pending write, since rebuilding the producers may read a whole segment.
-            deleteSnapshots(store.writes().call(() -> {
-                resumePoints.withdrawAbove(offset);
-                return store.truncateTo(offset);
-            }));
-            epochs.truncateFromEndAsyncFlush(offset);
-            watermarks.moveLogStart(Math.min(offset, watermarks.logStartOffset()));
-            if (staysEmpty) {
-                producers.rewind(offset);
+            LogSegment last = store.segments().floorSegment(offset).orElseThrow();
+            try {
+                return truncateAt(
+                        offset,
+                        batches.locate(last, offset).map(BatchHeader::position).orElse(last.size()));
+            } catch (DamagedRecordsException e) {
+                // No position within a damaged range is known, so the follower fetches all of it again.
+                return truncateAt(
+                        Math.min(offset, e.range().firstOffset()), e.range().position());
             }
-            rebuildProducers(offset);
-            watermarks.limitToEnd();
-            watermarks.checkOrder();
-            return flushed ? Truncated.FLUSHED : Truncated.UNFLUSHED;
         }
+    }
+
+    private Truncated truncateAt(long offset, int position) throws IOException {
+        boolean flushed = offset < store.recoveryPoint();
+        // Without producers there is nothing to replay, unless the truncation removes the marker of an expired one.
+        boolean staysEmpty = producers.isEmpty()
+                && producers.isComplete()
+                && !LogEnvironment.readingFiles(() -> producerLoader.mayHaveProducersFrom(offset));
+        // Only this part counts as a pending write, since rebuilding the producers may read a whole segment.
+        deleteSnapshots(store.writes().call(() -> {
+            resumePoints.withdrawAbove(offset);
+            return store.truncateTo(offset, position);
+        }));
+        damage.forgetRemoved();
+        epochs.truncateFromEndAsyncFlush(offset);
+        watermarks.moveLogStart(Math.min(offset, watermarks.logStartOffset()));
+        if (staysEmpty) {
+            producers.rewind(offset);
+        }
+        rebuildProducers(offset);
+        watermarks.limitToEnd();
+        watermarks.checkOrder();
+        return flushed ? Truncated.FLUSHED : Truncated.UNFLUSHED;
     }
 
     void truncateFullyAndStartAt(long offset) throws IOException {
@@ -317,6 +372,8 @@ public final class LogMaintenance {
             store.requireOpen();
             resumePoints.withdrawAbove(-1);
             store.truncateFullyAndStartAt(offset);
+            damage.forgetRemoved();
+            damage.trustTransactions();
             epochs.clearAndFlush();
             // Flush now, or recovery after a crash would keep the old epochs that begin below the recovery point.
             store.space().writeOrPostpone(epochs, epochs::flushPending);
@@ -334,14 +391,16 @@ public final class LogMaintenance {
             if (old.contains(store.active())) {
                 throw store.violation("compaction would replace the active segment");
             }
-            deleteSnapshots(store.files().replace(fresh, old, store.dir(), store.config().fileDeleteDelayMs));
+            store.rewrite(() ->
+                    deleteSnapshots(store.files().replace(fresh, old, store.dir(), store.config().fileDeleteDelayMs)));
+            damage.forgetRemoved();
         }
     }
 
     public void split(LogSegment overflowed) throws IOException {
         synchronized (lock) {
             store.requireOpen();
-            deleteSnapshots(store.files().split(overflowed, store.dir(), store.config()));
+            store.rewrite(() -> deleteSnapshots(store.files().split(overflowed, store.dir(), store.config())));
         }
     }
 

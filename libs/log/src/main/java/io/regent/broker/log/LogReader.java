@@ -1,13 +1,15 @@
 package io.regent.broker.log;
 
-import io.regent.common.Blocking;
+import io.regent.broker.log.segment.BatchHeader;
+import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.OffsetLookup;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.FetchDataInfo;
@@ -21,9 +23,13 @@ import org.apache.kafka.storage.internals.log.OffsetPosition;
  */
 final class LogReader {
     private final SegmentStore store;
+    private final BatchSearch batches;
+    private final LogDamage damage;
 
-    LogReader(SegmentStore store) {
+    LogReader(SegmentStore store, BatchSearch batches, LogDamage damage) {
         this.store = store;
+        this.batches = batches;
+        this.damage = damage;
     }
 
     /**
@@ -32,6 +38,7 @@ final class LogReader {
      * @param maxLength the limit in bytes; with {@code minOneMessage} the first batch comes whole even if it is longer
      * @param truncations the store's truncation count before {@code bound} was taken
      * @throws OffsetOutOfRangeException when the offset is below the first segment or above the log end
+     * @throws DamagedRecordsException when the first batch is damaged. A read ends before later damage that is known
      */
     FetchDataInfo read(
             long startOffset,
@@ -47,7 +54,7 @@ final class LogReader {
         if (startOffset < Math.min(bound.messageOffset, store.endOffset()) && store.isReadable()) {
             SegmentTail tail = store.tail();
             TailCache.Entry first = tail.locate(startOffset);
-            if (first != null) {
+            if (first != null && damage.lostIn(tail.segment()).isEmpty()) {
                 FetchDataInfo found = slice(wanted, tail.segment(), first.position(), first.size());
                 Optional<FetchDataInfo> whole = includeAbortedTransactions
                         ? store.onDisk("reading", () -> withAbortedTransactions(tail.segment(), found))
@@ -57,17 +64,7 @@ final class LogReader {
                 }
             }
         }
-        return store.onDisk("reading", () -> {
-            try {
-                return search(wanted, includeAbortedTransactions);
-            } catch (EOFException shortened) {
-                // A truncation is no failure of the disk. The count is odd while one is under way.
-                if (truncations % 2 != 0 || store.truncations() != truncations) {
-                    throw new KafkaStorageException(store.topicPartition() + " was truncated during a read", shortened);
-                }
-                throw shortened;
-            }
-        });
+        return store.onDisk("reading", () -> search(wanted, includeAbortedTransactions));
     }
 
     private record Wanted(
@@ -91,9 +88,10 @@ final class LogReader {
         // one.
         while (next.isPresent()) {
             LogSegment segment = next.get();
-            LogOffsetPosition first = locate(segment, startOffset);
-            if (first != null) {
-                FetchDataInfo found = slice(wanted, segment, first.position, first.size);
+            Optional<BatchHeader> first = batches.locate(segment, startOffset);
+            if (first.isPresent()) {
+                FetchDataInfo found = slice(
+                        wanted, segment, first.get().position(), first.get().size());
                 Optional<FetchDataInfo> whole =
                         includeAbortedTransactions ? withAbortedTransactions(segment, found) : Optional.of(found);
                 if (whole.isPresent()) {
@@ -101,7 +99,7 @@ final class LogReader {
                 }
             }
             next = store.segments().higherSegment(segment.baseOffset());
-            if (first != null || !store.holds(segment)) {
+            if (first.isPresent() || !store.holds(segment)) {
                 // The cleaner may have merged the following segments into this segment's replacement.
                 next = store.segments().floorSegment(startOffset).or(store.segments()::firstSegment);
             }
@@ -109,26 +107,16 @@ final class LogReader {
         return empty(store.end(), includeAbortedTransactions);
     }
 
-    /** Finds the segment's first batch whose last offset is at least {@code offset}. Returns null if there is none. */
-    private LogOffsetPosition locate(LogSegment segment, long offset) throws IOException {
-        // The index of an older segment may have to be read from the disk too.
-        announceIfOld(segment, segment.size());
-        int from = segment.offsetIndex().lookup(offset).position;
-        announceIfOld(segment, from);
-        return LogEnvironment.readingFiles(() -> segment.log().searchForOffsetWithSize(offset, from));
-    }
-
-    private void announceIfOld(LogSegment segment, int position) {
-        if (!store.isNearEnd(segment, position)) {
-            Blocking.begins();
-        }
-    }
-
     /** Like {@link LogSegment#read}, but from the known position of the first batch. */
     private FetchDataInfo slice(Wanted wanted, LogSegment segment, int position, int firstBatchBytes) {
         LogOffsetMetadata at = new LogOffsetMetadata(wanted.startOffset(), segment.baseOffset(), position);
         int length = wanted.minOneMessage() ? Math.max(wanted.maxLength(), firstBatchBytes) : wanted.maxLength();
         int available = maxPosition(segment, wanted.bound()) - position;
+        for (DamagedRange range : damage.lostIn(segment)) {
+            if (range.position() >= position) {
+                available = Math.min(available, range.position() - position);
+            }
+        }
         if (available < 0 || length == 0) {
             return new FetchDataInfo(at, MemoryRecords.EMPTY);
         }
@@ -156,12 +144,16 @@ final class LogReader {
     }
 
     /**
-     * The segment and position of an offset.
+     * The segment and position of an offset, or of the damaged range that has it.
      *
      * @throws OffsetOutOfRangeException when the log does not hold it
      */
     LogOffsetMetadata metadataFor(long offset) {
-        return read(offset, 0, false, store.end(), store.truncations(), false).fetchOffsetMetadata;
+        try {
+            return read(offset, 0, false, store.end(), store.truncations(), false).fetchOffsetMetadata;
+        } catch (DamagedRecordsException e) {
+            return new LogOffsetMetadata(offset, e.range().segment(), e.range().position());
+        }
     }
 
     /** Like {@link #metadataFor}, or the bare offset when the log does not hold it. */
@@ -178,16 +170,26 @@ final class LogReader {
             throws IOException {
         OffsetPosition from = new OffsetPosition(
                 found.fetchOffsetMetadata.messageOffset, found.fetchOffsetMetadata.relativePositionInSegment);
-        long upperBound = segment.fetchUpperBoundOffset(from, found.records.sizeInBytes())
-                .orElseGet(() -> store.segments()
-                        .higherSegment(segment.baseOffset())
-                        .map(LogSegment::baseOffset)
-                        .orElse(store.endOffset()));
-        return LogEnvironment.readingFiles(() -> AbortedTransactions.find(store, segment, from.offset, upperBound))
+        long upperBound =
+                new OffsetLookup(segment, store.extentOf(segment)).offsetBehind(from, found.records.sizeInBytes());
+        return findAborted(segment, from.offset, upperBound)
                 .map(entries ->
                         entries.stream().map(AbortedTxn::asAbortedTransaction).toList())
                 .map(aborted -> new FetchDataInfo(
                         found.fetchOffsetMetadata, found.records, found.firstEntryIncomplete, Optional.of(aborted)));
+    }
+
+    private Optional<List<AbortedTxn>> findAborted(LogSegment segment, long fromOffset, long upperBound)
+            throws IOException {
+        try {
+            return LogEnvironment.readingFiles(() -> AbortedTransactions.find(store, segment, fromOffset, upperBound));
+        } catch (KafkaStorageException e) {
+            throw e;
+        } catch (KafkaException | EOFException e) {
+            // An entry has an unknown version, or the file has become shorter, which a truncation causes too.
+            damage.requestScan(fromOffset, Long.MAX_VALUE);
+            throw new KafkaStorageException("A transaction index of " + store.topicPartition() + " cannot be read", e);
+        }
     }
 
     /**

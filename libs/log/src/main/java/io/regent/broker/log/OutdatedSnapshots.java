@@ -1,12 +1,12 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.segment.OffsetLookup;
+import io.regent.broker.log.segment.SegmentWalk;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
@@ -32,25 +32,22 @@ final class OutdatedSnapshots {
                 doubtful.add(open.producerId);
             }
         }
-        try {
-            return !doubtful.isEmpty() && (hasUnseenGaps || mayLackMarker(segments, loaded.endOffset(), doubtful));
-        } catch (CorruptRecordException tornEnd) {
-            // Recovery ends the log there.
-            return false;
-        }
+        return !doubtful.isEmpty() && (hasUnseenGaps || mayLackMarker(segments, loaded.endOffset(), doubtful));
     }
 
+    /** Whether a batch has this offset. Damage is no work of the cleaner, so it counts as one. */
     private static boolean hasBatchAt(LogSegments segments, long offset) throws IOException {
         Optional<LogSegment> segment = segments.floorSegment(offset);
-        LogOffsetPosition found = segment.isPresent() ? segment.get().translateOffset(offset) : null;
-        return found != null
-                && segment.get()
-                                .log()
-                                .batchesFrom(found.position)
-                                .iterator()
-                                .next()
-                                .baseOffset()
-                        <= offset;
+        if (segment.isPresent()) {
+            for (SegmentWalk walk = OffsetLookup.among(segments, segment.get()).walkTo(offset); walk.hasNext(); ) {
+                SegmentWalk.Step step = walk.next();
+                if (walk.nextOffset() > offset) {
+                    return !(step instanceof SegmentWalk.Sound sound)
+                            || sound.header().firstOffset() <= offset;
+                }
+            }
+        }
+        return false;
     }
 
     /** Whether records are missing between an offset and the next records of these producers. */
@@ -61,8 +58,12 @@ final class OutdatedSnapshots {
                 return true;
             }
             // A segment that begins at the offset or later may await its recovery, so its index is not used.
-            int position = segment.baseOffset() < offset ? segment.offsetIndex().lookup(offset).position : 0;
-            for (RecordBatch batch : segment.log().batchesFrom(position)) {
+            for (SegmentWalk walk = OffsetLookup.among(segments, segment).walkTo(offset); walk.hasNext(); ) {
+                if (!(walk.next() instanceof SegmentWalk.Sound sound)) {
+                    // Recovery ends the log here, or a replay skips the damage. An older snapshot would not help.
+                    return false;
+                }
+                RecordBatch batch = sound.batch();
                 if (batch.baseOffset() > next
                         || (batch.baseOffset() == next && Objects.equals(batch.countOrNull(), 0))) {
                     return true;

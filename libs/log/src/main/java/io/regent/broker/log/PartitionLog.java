@@ -10,6 +10,7 @@ import io.regent.broker.log.disk.DiskTask;
 import io.regent.broker.log.disk.DiskWork;
 import io.regent.broker.log.disk.FileShortage;
 import io.regent.broker.log.disk.SpaceLevel;
+import io.regent.broker.log.files.DamageNotes;
 import io.regent.broker.log.files.LogDirNames;
 import io.regent.common.Blocking;
 import io.regent.common.HealthFinding;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InconsistentTopicIdException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.record.FileRecords.TimestampAndOffset;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -58,6 +60,9 @@ public final class PartitionLog {
     private final LogEpochs epochs;
     private final LogProducers logProducers;
     private final BatchChecks checks;
+    private final LogDamage damage;
+    private final DamageUpkeep upkeep;
+    private final BatchSearch batches;
     private final LogReader reader;
     private final Watermarks watermarks;
     private final LogAppender appender;
@@ -87,13 +92,17 @@ public final class PartitionLog {
         this.epochs = epochs;
         this.logProducers = new LogProducers(lock, producers);
         this.checks = new BatchChecks(store.topicPartition(), environment.refusals());
-        this.reader = new LogReader(store);
+        this.damage = new LogDamage(store, this::logStartOffset, this::damageChanged);
+        this.batches = new BatchSearch(store, epochs, damage);
+        this.reader = new LogReader(store, batches, damage);
         this.watermarks = new Watermarks(store, reader, producers, loaded.logStartOffset());
-        this.maintenance = new LogMaintenance(store, epochs, producers, watermarks, loaded.resumePoint(), environment);
+        this.maintenance = new LogMaintenance(
+                store, epochs, producers, watermarks, batches, damage, loaded.resumePoint(), environment);
+        this.upkeep = new DamageUpkeep(store, damage, maintenance, environment);
         this.appender = new LogAppender(store, epochs, producers, watermarks, maintenance, environment);
         this.tombstones = new TombstoneState(store, watermarks::logStartOffset);
-        this.timeIndexes = new TimeIndexChecks(store, environment.clock());
-        this.timestampSearch = new TimestampSearch(store, epochs, watermarks, timeIndexes);
+        this.timeIndexes = new TimeIndexChecks(store, batches, damage, environment.clock());
+        this.timestampSearch = new TimestampSearch(store, epochs, watermarks, timeIndexes, batches);
         this.blockedRetention = new BlockedRetention(store, watermarks, maintenance);
         this.savedLogStart = loaded.logStartOffset();
         this.metadataFile = metadataFile();
@@ -274,6 +283,7 @@ public final class PartitionLog {
      * @param maxLength the limit in bytes
      * @param minOneMessage whether the first batch comes whole even if it is longer than {@code maxLength}
      * @throws OffsetOutOfRangeException when the offset is below the log start or beyond the log end
+     * @throws DamagedRecordsException when the first batch is found to be damaged; see {@link LogDamage}
      */
     public FetchDataInfo read(long startOffset, int maxLength, FetchIsolation isolation, boolean minOneMessage) {
         if (startOffset < logStartOffset()) {
@@ -284,10 +294,57 @@ public final class PartitionLog {
         LogOffsetMetadata bound = switch (isolation) {
             case LOG_END -> store.end();
             case HIGH_WATERMARK -> watermarks.highWatermarkMetadata();
-            case TXN_COMMITTED -> watermarks.lastStableMetadata();
+            case TXN_COMMITTED -> committedBound(startOffset);
         };
         return reader.read(
                 startOffset, maxLength, minOneMessage, bound, truncations, isolation == FetchIsolation.TXN_COMMITTED);
+    }
+
+    private LogOffsetMetadata committedBound(long startOffset) {
+        LogOffsetMetadata stable = watermarks.lastStableMetadata();
+        long doubtful = damage.doubtfulTransactions().orElse(Long.MAX_VALUE);
+        if (startOffset >= doubtful && startOffset < stable.messageOffset) {
+            throw new KafkaStorageException(
+                    "Damage hides which transactions of " + topicPartition() + " were aborted from offset " + doubtful);
+        }
+        return startOffset < doubtful && doubtful < stable.messageOffset ? reader.metadataOrBare(doubtful) : stable;
+    }
+
+    public LogDamage damage() {
+        return damage;
+    }
+
+    /**
+     * Verifies what a read from this offset would return, and notes any {@link #damage}. It waits for the disk. An
+     * offset outside the log has nothing to verify.
+     */
+    public void verify(long offset, int maxBytes) {
+        store.onDisk("verifying records", () -> {
+            store.requireOpen();
+            batches.verify(offset, maxBytes);
+        });
+    }
+
+    /** Verifies the places that the last run has noted, and those at which loading has met damage. */
+    void findDamage(DamageNotes notes, List<Long> met) {
+        upkeep.loaded(notes);
+        synchronized (lock) {
+            notes.doubtfulTransactions().ifPresent(damage::doubtTransactionsFrom);
+            notes.offsets().forEach(offset -> verify(offset, 0));
+            met.forEach(offset -> verify(offset, 0));
+            store.onDisk("verifying records", maintenance::noteSkippedDamage);
+        }
+        // A crash may have come between a repair and the rebuild of the indexes.
+        notes.offsets().forEach(offset -> damage.requestScan(offset, offset + 1));
+    }
+
+    private void damageChanged() {
+        environment.later("handle-damage", upkeep::run, 0);
+    }
+
+    /** The leader epoch of an offset according to the log's checkpoint. */
+    public OptionalInt epochAt(long offset) {
+        return epochs.epochForOffset(offset);
     }
 
     public long logStartOffset() {

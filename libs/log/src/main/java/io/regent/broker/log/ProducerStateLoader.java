@@ -1,21 +1,17 @@
 package io.regent.broker.log;
 
-import io.regent.broker.log.batch.BatchChecks;
-import io.regent.broker.log.segment.SegmentChunks;
+import io.regent.broker.log.segment.CutEnd;
+import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.IndexEnds;
+import io.regent.broker.log.segment.OffsetLookup;
+import io.regent.broker.log.segment.SegmentWalk;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.record.FileRecords;
-import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
-import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.common.record.Records;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.CompletedTxn;
 import org.apache.kafka.storage.internals.log.LogSegment;
@@ -26,13 +22,13 @@ import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
  * Rebuilds the producer state at an offset by loading the newest earlier snapshot and replaying the records that
  * follow. Called while a log loads, or under the partition log's lock. It never changes the log itself, nor waits for
  * the disk: a snapshot that is incomplete after a crash is detected by its checksum, and closing the log flushes the
- * newest snapshot.
+ * newest snapshot. A damaged range is skipped, which leaves the state {@linkplain ProducerStates#isComplete
+ * incomplete}.
  */
 final class ProducerStateLoader {
-    private static final int CHUNK_BYTES = 256 * 1024;
 
-    /** The most headers that are read to avoid a replay. That many take about as long as replaying a full segment. */
-    private static final int MAX_TAIL_BATCHES = 100_000;
+    /** The most that is read to avoid a replay, which may have to read a full segment. */
+    private static final int MAX_TAIL_BYTES = 128 * 1024 * 1024;
 
     private final LogSegments segments;
     private final ExpiryClock clock;
@@ -90,13 +86,20 @@ final class ProducerStateLoader {
         producers.takeSnapshot();
     }
 
-    /** Whether any batch from this offset on has a producer id. Beyond {@link #MAX_TAIL_BATCHES}, it assumes so. */
+    /**
+     * Whether any batch from this offset on has a producer id. For damage, and beyond {@link #MAX_TAIL_BYTES}, it
+     * assumes so.
+     */
     boolean mayHaveProducersFrom(long offset) throws IOException {
-        int batches = 0;
+        long bytes = 0;
         for (LogSegment segment : segments.values(offset, Long.MAX_VALUE)) {
-            LogOffsetPosition start = segment.translateOffset(offset);
-            for (RecordBatch batch : segment.log().batchesFrom(start == null ? segment.size() : start.position)) {
-                if (batch.hasProducerId() || ++batches > MAX_TAIL_BATCHES) {
+            for (SegmentWalk walk = OffsetLookup.among(segments, segment).walkTo(offset); walk.hasNext(); ) {
+                if (!(walk.next() instanceof SegmentWalk.Sound sound)) {
+                    return true;
+                }
+                bytes += sound.header().size();
+                if (bytes > MAX_TAIL_BYTES
+                        || (walk.nextOffset() > offset && sound.batch().hasProducerId())) {
                     return true;
                 }
             }
@@ -126,49 +129,30 @@ final class ProducerStateLoader {
         if (snapshotFirst) {
             producers.takeSnapshot();
         }
-        LogOffsetPosition start = segment.translateOffset(from);
-        if (start != null) {
-            load(producers, segment.log(), start.position, endPosition(segment, lastOffset));
-        }
-    }
-
-    /**
-     * Replays a range of the file. Producers may be waiting, so the file is read in large chunks instead of batch by
-     * batch.
-     */
-    private static void load(ProducerStates producers, FileRecords file, int start, int end) throws IOException {
-        SegmentChunks chunks = new SegmentChunks(Math.clamp(end - start, 1, CHUNK_BYTES), bytes -> {});
-        int position = start;
-        while (position < end) {
-            MemoryRecords batches = chunks.readWhole(file, position);
-            int length = Math.min(batches.validBytes(), end - position);
-            if (length == 0) {
-                return;
-            }
-            load(producers, BatchChecks.trimmed(batches, length));
-            position += length;
-        }
-    }
-
-    private int endPosition(LogSegment segment, long lastOffset) throws IOException {
-        boolean holdsLastOffset = segments.floorSegment(lastOffset)
-                .filter(floor -> floor.baseOffset() == segment.baseOffset())
-                .isPresent();
-        LogOffsetPosition position = holdsLastOffset ? segment.translateOffset(lastOffset) : null;
-        return position == null ? segment.size() : position.position;
-    }
-
-    private static void load(ProducerStates producers, Records records) {
-        Map<Long, ProducerAppendInfo> loaded = new HashMap<>();
-        List<CompletedTxn> completed = new ArrayList<>();
-        for (RecordBatch batch : records.batches()) {
-            if (batch.hasProducerId()) {
-                loaded.computeIfAbsent(batch.producerId(), id -> producers.prepareUpdate(id, AppendOrigin.REPLICATION))
-                        .append(batch, Optional.empty())
-                        .ifPresent(completed::add);
+        OffsetLookup lookup = OffsetLookup.among(segments, segment);
+        SegmentWalk walk = lookup.walkTo(from);
+        while (walk.hasNext() && walk.nextOffset() < lastOffset) {
+            SegmentWalk.Step step = walk.next();
+            if (step instanceof DamagedRange range && range.contains(Math.max(from, range.firstOffset()))) {
+                producers.skip(range);
+            } else if (step instanceof SegmentWalk.Sound sound
+                    && from < walk.nextOffset()
+                    && walk.nextOffset() <= lastOffset) {
+                replay(producers, sound.batch());
             }
         }
-        loaded.values().forEach(producers::update);
-        completed.forEach(producers::completeTxn);
+        if (walk.nextOffset() < lookup.extent().endOffset() && lookup.extent().endOffset() <= lastOffset) {
+            CutEnd.find(lookup.source(), lookup.extent(), IndexEnds.of(segment), walk.nextOffset())
+                    .ifPresent(producers::skip);
+        }
+    }
+
+    private static void replay(ProducerStates producers, RecordBatch batch) {
+        if (batch.hasProducerId()) {
+            ProducerAppendInfo update = producers.prepareUpdate(batch.producerId(), AppendOrigin.REPLICATION);
+            Optional<CompletedTxn> ended = update.append(batch, Optional.empty());
+            producers.update(update);
+            ended.ifPresent(producers::completeTxn);
+        }
     }
 }

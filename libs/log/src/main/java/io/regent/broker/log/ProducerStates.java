@@ -2,10 +2,13 @@ package io.regent.broker.log;
 
 import io.regent.broker.log.files.LogListing;
 import io.regent.broker.log.files.SnapshotFormat;
+import io.regent.broker.log.segment.DamagedRange;
 import io.regent.common.Invariant;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,6 +82,9 @@ final class ProducerStates {
     private Phase phase = Phase.LOADING;
     private long endOffset;
 
+    /** The damaged ranges that the last replay has skipped. A state that lacks them is never stored. */
+    private final List<DamagedRange> skipped = new ArrayList<>();
+
     /** The offset of the latest snapshot, or else the log start. Only a state beyond it needs a new snapshot. */
     private long savedUpTo;
 
@@ -136,13 +142,27 @@ final class ProducerStates {
                 .orElse(OptionalLong.empty());
     }
 
+    void skip(DamagedRange range) {
+        skipped.add(range);
+    }
+
+    List<DamagedRange> skipped() {
+        return List.copyOf(skipped);
+    }
+
+    boolean isComplete() {
+        return skipped.isEmpty();
+    }
+
     UnstableTransactions transactions() {
         return transactions;
     }
 
-    /** Writes a snapshot without flushing it. Returns false if none is needed, or if the disk is full. */
+    /** Writes a snapshot without flushing it. Returns false if none is needed or allowed, or if the disk is full. */
     boolean takeSnapshot() throws IOException {
-        if (endOffset <= savedUpTo || !snapshots.write(endOffset, table.byId().values())) {
+        if (endOffset <= savedUpTo
+                || !isComplete()
+                || !snapshots.write(endOffset, table.byId().values())) {
             return false;
         }
         savedUpTo = endOffset;
@@ -178,6 +198,7 @@ final class ProducerStates {
     }
 
     private void reload(long logStartOffset) throws IOException {
+        skipped.clear();
         table.clear();
         transactions.clear();
         endOffset = loadLatestSnapshot().orElse(logStartOffset);
@@ -324,6 +345,7 @@ final class ProducerStates {
     }
 
     void truncateFullyAndStartAt(long offset) throws IOException {
+        skipped.clear();
         table.clear();
         transactions.clear();
         transactions.dropUnusedAges();

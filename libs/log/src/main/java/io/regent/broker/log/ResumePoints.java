@@ -114,6 +114,7 @@ public final class ResumePoints {
         private final LogOffsetMetadata end = store.end();
         private final ByteBuffer entries =
                 ResumePointFile.encode(producers.activeProducers().values());
+        private final boolean hasAllProducers = producers.isComplete();
         private final boolean sealed;
         private final ResumePoint.Indexing indexing;
         private final int offsetBytes;
@@ -154,7 +155,10 @@ public final class ResumePoints {
             IndexPrefix offsets = IndexPrefix.read(segment.offsetIndexFile(), offsetBytes);
             IndexPrefix times = IndexPrefix.read(segment.timeIndexFile(), timeBytes);
             IndexPrefix transactions = IndexPrefix.read(segment.txnIndex().file(), transactionBytes);
-            if (offsets.bytes() < offsetBytes || times.bytes() < timeBytes || transactions.bytes() < transactionBytes) {
+            if (!hasAllProducers
+                    || offsets.bytes() < offsetBytes
+                    || times.bytes() < timeBytes
+                    || transactions.bytes() < transactionBytes) {
                 return Optional.empty();
             }
             return LastBatch.find(segment, indexing.position(), end.relativePositionInSegment)

@@ -1,6 +1,7 @@
 package io.regent.broker.log;
 
 import io.regent.broker.log.files.ResumePoint;
+import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.log.segment.IndexWriter;
 import io.regent.broker.log.segment.SegmentChunks;
 import java.io.File;
@@ -9,8 +10,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Iterator;
-import java.util.Optional;
+import java.util.List;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -18,18 +21,15 @@ import org.apache.kafka.common.record.MutableRecordBatch;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.storage.internals.log.AppendOrigin;
-import org.apache.kafka.storage.internals.log.CompletedTxn;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegmentOffsetOverflowException;
-import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks every batch of a segment, and rebuilds its indexes up to the first invalid batch. The result is that of
- * {@link LogSegment#recover}, which needs two system calls for each batch; this class reads large chunks, and maps no
- * index. Used once, by the thread that loads the log. It leaves the records as they are.
+ * Checks every batch of a segment, and rebuilds its indexes up to the first invalid batch that it was not told to skip.
+ * The result is that of {@link LogSegment#recover}, which needs two system calls for each batch; this class reads large
+ * chunks, and maps no index. Used once, by the thread that loads the log. It leaves the records as they are.
  */
 final class SegmentRecovery {
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -43,9 +43,11 @@ final class SegmentRecovery {
 
     private final LogSegment segment;
     private final int indexInterval;
-    private final ProducerStates producers;
+    private final RecoveredTransactions transactions;
     private final LogEpochs epochs;
     private final long flushedTo;
+    private final long expectedEnd;
+    private final Deque<DamagedRange> skipped = new ArrayDeque<>();
 
     /** The end of the batches that were found valid so far. */
     private int position;
@@ -68,13 +70,20 @@ final class SegmentRecovery {
 
     /**
      * @param segment its indexes must not be mapped, see {@link SegmentOpener#withUnmappedIndexes}
-     * @param producers the state at the segment's base offset, which advances with the batches
      * @param flushedTo the offset below which the records are known to have reached the disk
+     * @param expectedEnd the next segment's base offset, or else the recovery point
      */
-    SegmentRecovery(LogSegment segment, int indexInterval, ProducerStates producers, LogEpochs epochs, long flushedTo) {
+    SegmentRecovery(
+            LogSegment segment,
+            int indexInterval,
+            RecoveredTransactions transactions,
+            LogEpochs epochs,
+            long flushedTo,
+            long expectedEnd) {
         this.segment = segment;
         this.indexInterval = indexInterval;
-        this.producers = producers;
+        this.transactions = transactions;
+        this.expectedEnd = expectedEnd;
         this.epochs = epochs;
         this.flushedTo = flushedTo;
         this.latestEpoch = epochs.latestEpoch().orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH);
@@ -92,6 +101,11 @@ final class SegmentRecovery {
         indexedTimestamp = point.indexing().timestamp();
         maxTimestamp = point.indexing().largest().timestamp;
         offsetOfMaxTimestamp = point.indexing().largest().offset;
+    }
+
+    /** Lets recovery continue behind these ranges, which are in their order. */
+    void skip(List<DamagedRange> damage) {
+        skipped.addAll(damage);
     }
 
     /** Recovers the segment. Its indexes have no free space afterwards. */
@@ -133,7 +147,7 @@ final class SegmentRecovery {
 
     private Result writeIndexes(File offsetIndex) throws IOException {
         if (position == 0) {
-            segment.txnIndex().reset();
+            transactions.begin();
         }
         try (IndexWriter offsets = new IndexWriter(offsetIndex, keptOffsetBytes);
                 IndexWriter times = new IndexWriter(segment.timeIndexFile(), keptTimeBytes)) {
@@ -154,20 +168,51 @@ final class SegmentRecovery {
     private void replayFile(IndexWriter offsets, IndexWriter times) throws IOException {
         SegmentChunks chunks = new SegmentChunks(CHUNK.get(), bytes -> {});
         while (position < segment.size()) {
+            if (isAtDamage()) {
+                nextOffset = skipped.getFirst().endOffset();
+                position = skipped.removeFirst().endPosition();
+                continue;
+            }
             int start = position;
             MemoryRecords chunk = chunks.readWhole(segment.log(), start);
             ByteBuffer bytes = chunk.buffer();
             Iterator<MutableRecordBatch> batches = chunk.batchIterator();
-            while (hasWholeBatch(bytes, position - start)) {
+            while (!isAtDamage() && hasWholeBatch(bytes, position - start)) {
                 RecordBatch batch = batches.next();
                 batch.ensureValid();
                 requireContinuation(batch);
+                requireUnmoved(batch, bytes, position - start);
                 index(batch, offsets, times);
                 replay(batch);
             }
             if (position == start) {
                 return;
             }
+        }
+    }
+
+    private boolean isAtDamage() {
+        return !skipped.isEmpty() && skipped.getFirst().position() == position;
+    }
+
+    /** Rejects a batch behind a gap if it would exactly fill the offsets up to whatever follows it. */
+    private void requireUnmoved(RecordBatch batch, ByteBuffer chunk, int index) throws IOException {
+        long stored = chunk.getLong(index);
+        if (stored == nextOffset) {
+            return;
+        }
+        long following = expectedEnd;
+        int size = batch.sizeInBytes();
+        if (chunk.limit() - index - size >= Long.BYTES) {
+            following = chunk.getLong(index + size);
+        } else if (segment.size() - position - size >= Long.BYTES) {
+            ByteBuffer offset = ByteBuffer.allocate(Long.BYTES);
+            segment.log().readInto(offset, position + size);
+            following = offset.getLong();
+        }
+        if (following == nextOffset + batch.nextOffset() - stored) {
+            throw new CorruptRecordException(
+                    "Offset " + stored + " lies between " + (nextOffset - 1) + " and " + following);
         }
     }
 
@@ -203,10 +248,7 @@ final class SegmentRecovery {
             latestEpoch = batch.partitionLeaderEpoch();
             epochs.assign(latestEpoch, batch.baseOffset());
         }
-        if (batch.hasProducerId()) {
-            updateProducer(batch);
-        }
-        producers.setEndOffset(batch.nextOffset());
+        transactions.add(batch);
     }
 
     private void index(RecordBatch batch, IndexWriter offsets, IndexWriter times) throws IOException {
@@ -234,17 +276,5 @@ final class SegmentRecovery {
 
     private int relative(long offset) {
         return Math.toIntExact(offset - segment.baseOffset());
-    }
-
-    private void updateProducer(RecordBatch batch) throws IOException {
-        ProducerAppendInfo update = producers.prepareUpdate(batch.producerId(), AppendOrigin.REPLICATION);
-        Optional<CompletedTxn> ended = update.append(batch, Optional.empty());
-        producers.update(update);
-        if (ended.isPresent()) {
-            segment.updateTxnIndex(ended.get(), producers.lastStableOffset(ended.get()));
-            producers.completeTxn(ended.get());
-            // The state would keep each completed transaction, and a segment can have millions.
-            producers.transactions().dropDecidedBelow(Long.MAX_VALUE);
-        }
     }
 }

@@ -8,6 +8,8 @@ import io.regent.broker.log.disk.PendingWrites;
 import io.regent.broker.log.files.LogDirNames;
 import io.regent.broker.log.files.RollNote;
 import io.regent.broker.log.segment.ActiveSegmentFlush;
+import io.regent.broker.log.segment.OffsetLookup;
+import io.regent.broker.log.segment.SegmentWalk;
 import io.regent.common.Blocking;
 import io.regent.common.Invariant;
 import java.io.File;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -75,6 +78,7 @@ public final class SegmentStore {
     private volatile boolean renaming;
     private volatile long lastFlushMs;
     private volatile int truncations;
+    private final AtomicLong rewrites = new AtomicLong();
     private volatile SegmentTail tail;
     private volatile TruncationPoints truncationPoints = TruncationPoints.NONE;
     private volatile RecentAppends recent = RecentAppends.NONE;
@@ -274,6 +278,55 @@ public final class SegmentStore {
     boolean isIntact(int sinceTruncations, LogSegment segment, int endPosition) {
         return truncations == sinceTruncations
                 || truncationPoints.spare(sinceTruncations, segment.baseOffset(), endPosition);
+    }
+
+    /**
+     * A counter that rises before and after each truncation, repair or replacement of segments. Whoever reads without
+     * the lock takes it first, and checks it before concluding that something is damaged.
+     */
+    public long changes() {
+        return truncations + rewrites.get();
+    }
+
+    /** Whether no change was under way when {@link #changes} had this value, and none has begun since. */
+    public boolean isUnchangedSince(long changes) {
+        return changes % 2 == 0 && changes() == changes;
+    }
+
+    /** Runs a change of stored bytes or a replacement of segments, and counts it in {@link #changes}. */
+    void rewrite(DiskTask change) throws IOException {
+        assert isLocked();
+        rewrites.incrementAndGet();
+        try {
+            change.run();
+        } finally {
+            rewrites.incrementAndGet();
+        }
+    }
+
+    /** Returns how far a segment extends now. It waits for the lock only while segments are replaced or truncated. */
+    public SegmentWalk.Extent extentOf(LogSegment segment) {
+        long before = changes();
+        SegmentWalk.Extent extent = unguardedExtentOf(segment);
+        if (isUnchangedSince(before)) {
+            return extent;
+        }
+        Blocking.begins();
+        synchronized (lock) {
+            return unguardedExtentOf(segment);
+        }
+    }
+
+    private SegmentWalk.Extent unguardedExtentOf(LogSegment segment) {
+        LogOffsetMetadata now = end;
+        long base = segment.baseOffset();
+        if (base == now.segmentBaseOffset) {
+            return new SegmentWalk.Extent(
+                    base, now.messageOffset, Math.min(segment.size(), now.relativePositionInSegment));
+        }
+        return holds(segment)
+                ? OffsetLookup.among(segments, segment).extent()
+                : new SegmentWalk.Extent(base, Long.MAX_VALUE, segment.size());
     }
 
     /** Whether flush.messages asks for a flush. */
@@ -511,14 +564,18 @@ public final class SegmentStore {
         files.deleteLater(gone, logDir(), config.fileDeleteDelayMs);
     }
 
-    /** @return the segments that are gone altogether */
-    List<LogSegment> truncateTo(long targetOffset) throws IOException {
+    /**
+     * Removes the batches from an offset on, and returns the segments that are gone altogether.
+     *
+     * @param position where the first removed batch begins in the offset's segment, or else that segment's size
+     */
+    List<LogSegment> truncateTo(long targetOffset, int position) throws IOException {
         LogSegment last = segments.floorSegment(targetOffset).orElseThrow();
-        LogOffsetPosition firstRemoved = last.translateOffset(targetOffset);
+
         // A segment reads its largest timestamp from the time index at the first use. If the truncation emptied that
         // index first, the segment would take its remaining records for ones without timestamps.
         long unused = last.maxTimestampSoFar();
-        beginTruncation(last.baseOffset(), firstRemoved == null ? last.size() : firstRemoved.position);
+        beginTruncation(last.baseOffset(), position);
         List<LogSegment> gone = List.copyOf(segments.filter(segment -> segment.baseOffset() > targetOffset));
         if (!gone.isEmpty()) {
             // The log must shrink from its end, also on the disk, or a crash would leave a hole.
@@ -526,10 +583,43 @@ public final class SegmentStore {
             removeNotes(roll -> roll.note().baseOffset() >= last.baseOffset());
             flushDirectory();
         }
-        activeForAppend().truncateTo(targetOffset);
+        if (!truncateByHeaders(activeForAppend(), targetOffset, position)) {
+            truncateDamaged(last, targetOffset, position);
+        }
         fileTimes.afterTruncation(active());
         recordTruncation(targetOffset);
         return gone;
+    }
+
+    /** Lets Kafka's class truncate the segment, unless a damaged header or index entry would mislead it. */
+    private static boolean truncateByHeaders(LogSegment segment, long offset, int position) throws IOException {
+        try {
+            LogOffsetPosition found = segment.translateOffset(offset);
+            if ((found == null ? segment.size() : found.position) != position) {
+                return false;
+            }
+            segment.truncateTo(offset);
+            return true;
+        } catch (KafkaException | IllegalArgumentException | IndexOutOfBoundsException damaged) {
+            return false;
+        }
+    }
+
+    /** Truncates a segment without reading it. Its largest timestamp stays, since too high a one deletes nothing. */
+    private void truncateDamaged(LogSegment segment, long offset, int position) throws IOException {
+        long largest = segment.maxTimestampSoFar();
+        segment.offsetIndex().truncateTo(offset);
+        if (segment.offsetIndex().lastOffset() > offset) {
+            segment.offsetIndex().reset();
+        }
+        segment.timeIndex().reset();
+        if (position > 0) {
+            segment.timeIndex().maybeAppend(largest, segment.baseOffset(), true);
+        }
+        segment.timeIndex().trimToValidSize();
+        segment.txnIndex().truncateTo(offset);
+        segment.log().truncateTo(position);
+        reopenIndexes(segment);
     }
 
     /** Empties the log and lets it begin at {@code newOffset}. @return the segments that are gone */

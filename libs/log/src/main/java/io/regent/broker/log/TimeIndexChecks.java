@@ -43,12 +43,16 @@ public final class TimeIndexChecks {
 
     private final Object lock;
     private final SegmentStore store;
+    private final BatchSearch batches;
+    private final LogDamage damage;
     private final ExpiryClock clock;
 
     /** The segments that have not been read in full. */
     private final Map<LogSegment, State> doubtful = new ConcurrentHashMap<>();
 
-    TimeIndexChecks(SegmentStore store, ExpiryClock clock) {
+    TimeIndexChecks(SegmentStore store, BatchSearch batches, LogDamage damage, ExpiryClock clock) {
+        this.batches = batches;
+        this.damage = damage;
         this.lock = store.lock();
         this.store = store;
         this.clock = clock;
@@ -152,6 +156,7 @@ public final class TimeIndexChecks {
             // A truncation or a deletion can fail the read of intact records.
             if (isUnchanged(segment, claim)) {
                 doubtful.put(segment, State.UNREADABLE);
+                damage.requestScan(segment.baseOffset(), segment.baseOffset() + 1);
                 LOG.warn(
                         "Cannot check the time index of {} against its records: {}. The segment expires only when its file is old enough too.",
                         segment.log().file(),
@@ -180,6 +185,12 @@ public final class TimeIndexChecks {
         scan.readTo(claim.size());
         if (scan.largestTimestamp() == claim.largest().timestamp && scan.matchingEntries() >= claim.entries()) {
             doubtful.remove(segment);
+            return;
+        }
+        // The records may be at fault instead: an offset has no checksum, and the file may have lost its end.
+        batches.verify(segment, segment.baseOffset(), claim.size());
+        if (!damage.lostIn(segment).isEmpty()) {
+            doubtful.put(segment, State.UNREADABLE);
             return;
         }
         store.space().requireRoom();

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.record.FileRecords.TimestampAndOffset;
 import org.apache.kafka.common.record.Record;
@@ -30,8 +31,15 @@ final class TimestampSearch {
     private final LeaderEpochFileCache epochs;
     private final Watermarks watermarks;
     private final TimeIndexChecks times;
+    private final BatchSearch batches;
 
-    TimestampSearch(SegmentStore store, LeaderEpochFileCache epochs, Watermarks watermarks, TimeIndexChecks times) {
+    TimestampSearch(
+            SegmentStore store,
+            LeaderEpochFileCache epochs,
+            Watermarks watermarks,
+            TimeIndexChecks times,
+            BatchSearch batches) {
+        this.batches = batches;
         this.times = times;
         this.store = store;
         this.epochs = epochs;
@@ -90,23 +98,23 @@ final class TimestampSearch {
     }
 
     /** Returns the largest timestamp among a segment's records from an offset on. */
-    private static OptionalLong largestIn(LogSegment segment, long fromOffset) throws IOException {
+    private OptionalLong largestIn(LogSegment segment, long fromOffset) throws IOException {
         long indexed = segment.maxTimestampSoFar();
         if (firstIn(segment, indexed, fromOffset).isPresent()) {
             // Format v0 has no timestamps.
             boolean hasNone = indexed < 0 && segment.log().firstBatch().magic() == RecordBatch.MAGIC_VALUE_V0;
             return hasNone ? OptionalLong.empty() : OptionalLong.of(indexed);
         }
-        long largest = Long.MIN_VALUE;
-        for (RecordBatch batch : segment.log().batchesFrom(segment.offsetIndex().lookup(fromOffset).position)) {
-            if (batch.lastOffset() >= fromOffset
-                    && batch.maxTimestamp() > largest
-                    && !Objects.equals(batch.countOrNull(), 0)) {
-                largest = Math.max(
-                        largest, batch.baseOffset() < fromOffset ? largestIn(batch, fromOffset) : batch.maxTimestamp());
+        LongAccumulator largest = new LongAccumulator(Math::max, Long.MIN_VALUE);
+        batches.first(segment, fromOffset, sound -> {
+            RecordBatch batch = sound.batch();
+            if (batch.maxTimestamp() > largest.get() && !Objects.equals(batch.countOrNull(), 0)) {
+                largest.accumulate(
+                        batch.baseOffset() < fromOffset ? largestIn(batch, fromOffset) : batch.maxTimestamp());
             }
-        }
-        return largest == Long.MIN_VALUE ? OptionalLong.empty() : OptionalLong.of(largest);
+            return Optional.empty();
+        });
+        return largest.get() == Long.MIN_VALUE ? OptionalLong.empty() : OptionalLong.of(largest.get());
     }
 
     private static long largestIn(RecordBatch batch, long fromOffset) {
@@ -141,17 +149,18 @@ final class TimestampSearch {
         return Optional.empty();
     }
 
-    private static Optional<TimestampAndOffset> firstIn(LogSegment segment, long timestamp, long fromOffset)
+    private Optional<TimestampAndOffset> firstIn(LogSegment segment, long timestamp, long fromOffset)
             throws IOException {
-        long indexed = Math.max(segment.timeIndex().lookup(timestamp).offset, fromOffset);
-        for (RecordBatch batch : segment.log().batchesFrom(segment.offsetIndex().lookup(indexed).position)) {
-            Optional<TimestampAndOffset> found =
-                    batch.maxTimestamp() >= timestamp ? firstIn(batch, timestamp, fromOffset) : Optional.empty();
-            if (found.isPresent()) {
-                return found;
-            }
-        }
-        return Optional.empty();
+        long indexed = segment.timeIndex().lookup(timestamp).offset;
+        // Some versions of Kafka index the last offset of an append, whose earlier batches may have the timestamp.
+        long from = Math.max(
+                segment.offsetIndex().lookup(segment.offsetIndex().lookup(indexed).offset - 1).offset, fromOffset);
+        return batches.first(
+                segment,
+                from,
+                sound -> Optional.of(sound.batch())
+                        .filter(batch -> batch.maxTimestamp() >= timestamp)
+                        .flatMap(batch -> firstIn(batch, timestamp, fromOffset)));
     }
 
     /**

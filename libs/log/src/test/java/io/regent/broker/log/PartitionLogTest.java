@@ -144,7 +144,7 @@ class PartitionLogTest {
         log.updateHighWatermark(2);
         // This stands for a faulty truncation that forgets the high watermark.
         synchronized (log.store().lock()) {
-            log.store().truncateTo(1);
+            log.store().truncateTo(1, log.offsetMetadata(1).relativePositionInSegment);
         }
         long bytes = log.sizeInBytes();
 
@@ -196,7 +196,7 @@ class PartitionLogTest {
     void aChangeWithoutTheLockIsAViolation() {
         append(log, "1");
 
-        assertThatThrownBy(() -> log.store().truncateTo(0)).isInstanceOf(Invariant.Violation.class);
+        assertThatThrownBy(() -> log.store().truncateTo(0, 0)).isInstanceOf(Invariant.Violation.class);
         assertThat(log.logEndOffset()).isEqualTo(1);
     }
 

@@ -99,7 +99,14 @@ class SegmentRecoveryTest {
                     new ProducerStates(LogDirNames.parse(fixture.dir), LogListing.of(fixture.dir), fixture.environment);
             LogEpochs epochs = LogEpochs.open(fixture.dir, List.of(), fixture.environment, false);
 
-            new SegmentRecovery(segment, config().indexInterval, producers, epochs, 0).runRepeatably();
+            new SegmentRecovery(
+                            segment,
+                            config().indexInterval,
+                            new RecoveredTransactions.Derived(segment, producers),
+                            epochs,
+                            0,
+                            0)
+                    .runRepeatably();
 
             assertThat(offsetIndex).exists();
             assertThat(flushedInTime).isNotEmpty().isEqualTo(aborted.allAbortedTxns());

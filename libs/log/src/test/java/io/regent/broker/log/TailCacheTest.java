@@ -61,7 +61,8 @@ class TailCacheTest {
                 own.appendedBytes(),
                 own.pendingWrites(),
                 own.spaces(),
-                new AtomicReference<>(partition -> {}));
+                new AtomicReference<>(partition -> {}),
+                List.of());
         logs.add(LogLoader.open(
                 fixture.dir, LogFixture.config(), LogLoader.Checkpoints.NEW_LOG, shared, Optional.empty()));
         return logs.getLast();

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -113,6 +114,14 @@ public final class LogManager implements AutoCloseable {
         this.housekeeping = new LogHousekeeping(this, directories, environment, settings);
         this.futures = new FutureLogs(environment, housekeeping::checkpointAll);
         this.moves = new LogMoves(this, lock, directories, housekeeping, futures, placement);
+    }
+
+    /**
+     * Adds a listener that is told in the background when the damage of a partition's log or copy has changed. It must
+     * not block. One that is added after {@link #startup} has to look at all logs once.
+     */
+    public void addDamageListener(Consumer<TopicPartition> listener) {
+        environment.damageListeners().add(listener);
     }
 
     public ProducerBudget producerBudget() {

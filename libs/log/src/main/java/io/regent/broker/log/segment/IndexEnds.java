@@ -5,11 +5,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.CorruptIndexException;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.OffsetIndex;
 import org.apache.kafka.storage.internals.log.OffsetPosition;
 import org.apache.kafka.storage.internals.log.TimestampOffset;
 
@@ -22,11 +25,29 @@ public record IndexEnds(Optional<OffsetPosition> position, Optional<TimestampOff
     private static final int TIME_BYTES = 12;
 
     public static IndexEnds of(LogSegment segment) throws IOException {
-        long base = segment.baseOffset();
+        return of(segment.offsetIndexFile(), segment.timeIndexFile(), segment.baseOffset());
+    }
+
+    /** Reads the indexes of a segment that is not open. */
+    public static IndexEnds of(File dir, long base) throws IOException {
+        return of(LogFileUtils.offsetIndexFile(dir, base), LogFileUtils.timeIndexFile(dir, base), base);
+    }
+
+    /** Takes the entries from the mapped indexes, for a segment whose files may be renamed meanwhile. */
+    public static IndexEnds mapped(LogSegment segment) throws IOException {
+        OffsetIndex offsets = segment.offsetIndex();
         return new IndexEnds(
-                lastEntry(segment.offsetIndexFile(), POSITION_BYTES)
+                Optional.of(offsets.lookup(offsets.baseOffset() + Integer.MAX_VALUE))
+                        .filter(last -> last.position != 0),
+                Optional.of(segment.timeIndex().lastEntry())
+                        .filter(last -> last.timestamp != RecordBatch.NO_TIMESTAMP));
+    }
+
+    private static IndexEnds of(File offsetIndex, File timeIndex, long base) throws IOException {
+        return new IndexEnds(
+                lastEntry(offsetIndex, POSITION_BYTES)
                         .map(entry -> new OffsetPosition(base + entry.getInt(), entry.getInt())),
-                lastEntry(segment.timeIndexFile(), TIME_BYTES)
+                lastEntry(timeIndex, TIME_BYTES)
                         .map(entry -> new TimestampOffset(entry.getLong(), base + entry.getInt())));
     }
 
@@ -65,18 +86,23 @@ public record IndexEnds(Optional<OffsetPosition> position, Optional<TimestampOff
             RecordBatch first = segment.log().firstBatch();
             return first != null && first.maxTimestamp() > timestamp;
         } catch (CorruptRecordException e) {
-            // Damaged records say nothing about the index, and a rebuild would remove them.
+            // Damaged records say nothing about the index.
             return false;
         }
     }
 
-    /** Finds the offset after the segment's last batch. The offset index is mapped only if something is damaged. */
-    public long nextOffsetOf(LogSegment segment) throws IOException {
-        OffsetPosition indexed = position.orElse(new OffsetPosition(segment.baseOffset(), 0));
-        Optional<LastBatch> last = LastBatch.find(segment, indexed.position, segment.size());
-        return last.isPresent() && last.get().nextOffset() > indexed.offset
-                ? last.get().nextOffset()
-                : segment.readNextOffset();
+    /** Finds the offset after the segment's last batch. It is empty if the headers or these entries are damaged. */
+    public OptionalLong nextOffsetOf(LogSegment segment) throws IOException {
+        return LastBatch.find(segment, position.map(last -> last.position).orElse(0), segment.size()).stream()
+                .mapToLong(LastBatch::nextOffset)
+                .filter(next -> next >= segment.baseOffset() && lieBelow(next))
+                .findFirst();
+    }
+
+    /** Whether both entries name offsets below this one. */
+    public boolean lieBelow(long offset) {
+        return position.map(last -> last.offset < offset).orElse(true)
+                && time.map(last -> last.offset < offset).orElse(true);
     }
 
     /** The largest timestamp of the segment, according to its time index. */

@@ -1,0 +1,188 @@
+package io.regent.broker.log;
+
+import io.regent.broker.log.segment.BatchHeader;
+import io.regent.broker.log.segment.CutEnd;
+import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.EpochCheck;
+import io.regent.broker.log.segment.IndexEnds;
+import io.regent.broker.log.segment.OffsetLookup;
+import io.regent.broker.log.segment.SegmentWalk;
+import io.regent.common.Blocking;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.OffsetPosition;
+
+/**
+ * Finds batches in the segments of an open log, and notes the damage that it meets. Any thread may call it, without a
+ * lock.
+ *
+ * <p>A search usually reads only headers. If they show anything unusual, such as a gap, it verifies the batches around
+ * that place. So damage never passes for a gap that compaction has left.
+ */
+final class BatchSearch {
+    private final SegmentStore store;
+    private final LogEpochs epochs;
+    private final LogDamage damage;
+
+    BatchSearch(SegmentStore store, LogEpochs epochs, LogDamage damage) {
+        this.store = store;
+        this.epochs = epochs;
+        this.damage = damage;
+    }
+
+    /**
+     * Finds the segment's first batch whose last offset is at least {@code offset}.
+     *
+     * @throws DamagedRecordsException if that batch may lie in a damaged range
+     */
+    Optional<BatchHeader> locate(LogSegment segment, long offset) throws IOException {
+        requireUndamaged(segment, offset);
+        // The index of an older segment may have to be read from the disk too.
+        announceIfOld(segment, segment.size());
+        OffsetPosition entry = segment.offsetIndex().lookup(offset);
+        announceIfOld(segment, entry.position);
+        Optional<BatchHeader> usual = new OffsetLookup(segment, store.extentOf(segment))
+                .byHeaders(entry, offset)
+                .filter(this::hasKnownEpoch);
+        if (usual.isPresent() && damage.lostIn(segment).isEmpty()) {
+            return usual;
+        }
+        Optional<BatchHeader> found = first(segment, offset, sound -> Optional.of(sound.header()));
+        if (entry.position < 0
+                || entry.position > found.map(BatchHeader::position).orElse(segment.size())) {
+            damage.requestScan(segment.baseOffset(), segment.baseOffset() + 1);
+        }
+        return found;
+    }
+
+    private void requireUndamaged(LogSegment segment, long offset) {
+        for (DamagedRange range : damage.lostIn(segment)) {
+            if (range.contains(offset)) {
+                throw new DamagedRecordsException(store.topicPartition(), range);
+            }
+        }
+    }
+
+    private void announceIfOld(LogSegment segment, int position) {
+        if (!store.isNearEnd(segment, position)) {
+            Blocking.begins();
+        }
+    }
+
+    private boolean hasKnownEpoch(BatchHeader batch) {
+        // The newest epoch is known without a search through all of them.
+        return !batch.hasCurrentFormat()
+                || epochs.isInNewest(batch.leaderEpoch(), batch.firstOffset())
+                || epochs.epochForOffset(batch.firstOffset()).orElse(batch.leaderEpoch()) == batch.leaderEpoch();
+    }
+
+    /**
+     * Verifies the segment's batches from an offset on, until the function has a result for one.
+     *
+     * @throws DamagedRecordsException if damage comes first
+     */
+    <T> Optional<T> first(LogSegment segment, long offset, Function<SegmentWalk.Sound, Optional<T>> function)
+            throws IOException {
+        Pass pass = new Pass(segment, offset);
+        for (var step = pass.next(); step.isPresent(); step = pass.next()) {
+            if (step.get() instanceof DamagedRange range && range.contains(Math.max(offset, range.firstOffset()))) {
+                throw new DamagedRecordsException(store.topicPartition(), range);
+            }
+            if (step.get() instanceof SegmentWalk.Sound sound && sound.header().lastOffset() >= offset) {
+                Optional<T> result = function.apply(sound);
+                if (result.isPresent()) {
+                    pass.finish();
+                    return result;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Verifies from the first batch at or behind an offset, which compaction may have left in a later segment. */
+    void verify(long offset, int bytes) throws IOException {
+        Optional<LogSegment> segment = store.segments().floorSegment(offset);
+        while (offset < store.endOffset() && segment.isPresent() && !verify(segment.get(), offset, bytes)) {
+            segment = store.segments().higherSegment(segment.get().baseOffset());
+        }
+    }
+
+    /**
+     * Verifies the batch with this offset, and those that begin within {@code bytes} of it in the same segment. Returns
+     * false if the segment ends before the offset.
+     */
+    boolean verify(LogSegment segment, long offset, int bytes) throws IOException {
+        Pass pass = new Pass(segment, offset);
+        int start = pass.walk.position();
+        while (pass.walk.position() - start <= bytes && pass.next().isPresent()) {
+            if (pass.walk.nextOffset() <= offset) {
+                start = pass.walk.position();
+            }
+        }
+        pass.finish();
+        return pass.walk.position() > start;
+    }
+
+    /** A walk that also judges leader epochs and the segment's end, and notes what it finds. */
+    private final class Pass {
+        private final long changes = store.changes();
+        private final OffsetLookup lookup;
+        private final SegmentWalk walk;
+        private final EpochCheck epochCheck;
+        private boolean hasEnded;
+
+        Pass(LogSegment segment, long offset) throws IOException {
+            lookup = new OffsetLookup(segment, store.extentOf(segment));
+            epochCheck = new EpochCheck(segment.baseOffset(), epochs::epochForOffset);
+            SegmentWalk indexed = lookup.walkTo(offset);
+            // Known damage is not read again, since it may be long, or on sectors that the disk cannot read.
+            walk = damage.lostIn(segment).reversed().stream()
+                    .filter(range -> range.endOffset() <= offset && range.endPosition() > indexed.position())
+                    .findFirst()
+                    .map(range ->
+                            new SegmentWalk(lookup.source(), lookup.extent(), range.endPosition(), range.endOffset()))
+                    .orElse(indexed);
+        }
+
+        Optional<SegmentWalk.Step> next() throws IOException {
+            if (!walk.hasNext()) {
+                return hasEnded ? Optional.empty() : end().map(range -> range);
+            }
+            SegmentWalk.Step step = walk.next();
+            switch (step) {
+                case SegmentWalk.Sound sound -> epochCheck.add(sound.header()).ifPresent(this::note);
+                case DamagedRange range -> note(range);
+            }
+            return Optional.of(step);
+        }
+
+        /** Completes the verdict on the last batch's epoch. */
+        void finish() throws IOException {
+            if (epochCheck.isUndecided()) {
+                next();
+            }
+        }
+
+        private Optional<DamagedRange> end() throws IOException {
+            hasEnded = true;
+            epochCheck.finish().ifPresent(this::note);
+            if (walk.nextOffset() >= lookup.extent().endOffset()
+                    || lookup.segment().equals(store.active())) {
+                return Optional.empty();
+            }
+            Optional<DamagedRange> cut = CutEnd.find(
+                    lookup.source(), lookup.extent(), IndexEnds.mapped(lookup.segment()), walk.nextOffset());
+            cut.ifPresent(this::note);
+            return cut;
+        }
+
+        private void note(DamagedRange range) {
+            if (!damage.note(lookup.segment(), changes, range)) {
+                throw new KafkaStorageException(store.topicPartition() + " was truncated or rewritten during a read");
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.regent.broker.log;
+
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.segment.CutEnd;
+import io.regent.broker.log.segment.IndexEnds;
+import io.regent.broker.log.segment.SegmentWalk;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
+
+/**
+ * Finds a closed segment whose indexes have outlived its records, and puts an empty file in its place. Its offsets then
+ * count as damaged. Otherwise they would be a silent gap, or raise the log start of every replica.
+ *
+ * <p>Several missing files are taken for the work of an operator who needed space. Used once for each log, before
+ * {@link InterruptedSwaps} removes the files that show a deletion.
+ */
+final class MissingSegments {
+    private MissingSegments() {}
+
+    /** Returns the base offset of the file that was created. */
+    static OptionalLong replaceIn(LogListing listing, LogLoader.Checkpoints stored) throws IOException {
+        List<Long> missing = new ArrayList<>();
+        for (File index : listing.endingIn(LogFileUtils.INDEX_FILE_SUFFIX)) {
+            String log = index.getName().replace(LogFileUtils.INDEX_FILE_SUFFIX, LogFileUtils.LOG_FILE_SUFFIX);
+            if (listing.names().contains(log) || listing.names().contains(log + SegmentFiles.SWAP_SUFFIX)) {
+                continue;
+            }
+            if (listing.names().contains(log + LogFileUtils.DELETED_FILE_SUFFIX)) {
+                // The index goes first, or another crash would leave it without this explanation.
+                Files.deleteIfExists(index.toPath());
+            } else {
+                SegmentFiles.baseOffset(index).ifPresent(missing::add);
+            }
+        }
+        if (missing.size() != 1
+                || !listing.endingIn(SegmentFiles.SWAP_SUFFIX).isEmpty()
+                || !hadFlushedRecords(listing, missing.getFirst(), stored)) {
+            return OptionalLong.empty();
+        }
+        Files.createFile(LogFileUtils.logFile(listing.dir(), missing.getFirst()).toPath());
+        return OptionalLong.of(missing.getFirst());
+    }
+
+    private static boolean hadFlushedRecords(LogListing listing, long base, LogLoader.Checkpoints stored)
+            throws IOException {
+        NavigableSet<Long> others = listing.baseOffsets();
+        Long end = others.higher(base);
+        Long previous = others.lower(base);
+        return end != null
+                && end > stored.logStartOffset()
+                && end <= stored.flushedTo()
+                && (previous == null || IndexEnds.of(listing.dir(), previous).lieBelow(base))
+                && CutEnd.find(
+                                (target, position) -> -1,
+                                new SegmentWalk.Extent(base, end, 0),
+                                IndexEnds.of(listing.dir(), base),
+                                base)
+                        .isPresent();
+    }
+}

@@ -1,0 +1,50 @@
+package io.regent.broker.log.segment;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.kafka.common.record.DefaultRecordBatch;
+import org.apache.kafka.common.record.LegacyRecord;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.Records;
+
+/**
+ * What a stored batch says about its place in the log. Its checksum covers none of this, except for the number of its
+ * offsets.
+ *
+ * @param firstOffset equals the last offset before format 2, where only decompression would show another
+ */
+public record BatchHeader(int position, int size, byte magic, long firstOffset, long lastOffset, int leaderEpoch) {
+    private static final int SMALLEST_BYTES = Records.LOG_OVERHEAD + LegacyRecord.RECORD_OVERHEAD_V0;
+
+    /** Reads a header. The result is empty unless the batch has a known format, and ends by {@code endPosition}. */
+    static Optional<BatchHeader> at(FileWindow file, int position, int endPosition) throws IOException {
+        int left = endPosition - position;
+        if (position < 0 || left < SMALLEST_BYTES) {
+            return Optional.empty();
+        }
+        ByteBuffer bytes = file.slice(position, Math.min(left, DefaultRecordBatch.RECORD_BATCH_OVERHEAD));
+        int size = Records.LOG_OVERHEAD + bytes.getInt(Records.SIZE_OFFSET);
+        byte magic = bytes.get(Records.MAGIC_OFFSET);
+        boolean isCurrent = magic == RecordBatch.MAGIC_VALUE_V2;
+        int smallest = isCurrent ? DefaultRecordBatch.RECORD_BATCH_OVERHEAD : SMALLEST_BYTES;
+        if (magic < 0 || magic > RecordBatch.MAGIC_VALUE_V2 || size < smallest || size > left) {
+            return Optional.empty();
+        }
+        int epoch = isCurrent ? bytes.getInt(Records.LOG_OVERHEAD) : RecordBatch.NO_PARTITION_LEADER_EPOCH;
+        return Optional.of(new BatchHeader(
+                position, size, magic, bytes.getLong(Records.OFFSET_OFFSET), LastBatch.lastOffset(bytes, 0), epoch));
+    }
+
+    public int endPosition() {
+        return position + size;
+    }
+
+    public long nextOffset() {
+        return lastOffset + 1;
+    }
+
+    public boolean hasCurrentFormat() {
+        return magic == RecordBatch.MAGIC_VALUE_V2;
+    }
+}

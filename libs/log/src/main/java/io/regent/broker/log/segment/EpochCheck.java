@@ -1,0 +1,80 @@
+package io.regent.broker.log.segment;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.LongFunction;
+
+/**
+ * Finds a single batch whose leader epoch is not the one that the log's checkpoint has for its offset. It is given the
+ * sound batches of one segment in their order. Used by one thread.
+ *
+ * <p>The batch is damaged if the next batch confirms the checkpoint's epoch, and the batch does not simply continue the
+ * epoch before it. At the end of an epoch or a segment it is only doubtful, since a restore of ZooKeeper and a damaged
+ * checkpoint look the same there. Several such batches in a row have one of those causes.
+ */
+public final class EpochCheck {
+    private record Seen(BatchHeader header, int expectedEpoch) {
+        boolean agrees() {
+            return header.leaderEpoch() == expectedEpoch;
+        }
+    }
+
+    private final long segment;
+    private final LongFunction<OptionalInt> epochAt;
+    private Optional<Seen> beforeLast = Optional.empty();
+    private Optional<Seen> last = Optional.empty();
+
+    /** @param epochAt the epoch of an offset according to the checkpoint, which is unknown before its first entry */
+    public EpochCheck(long segment, LongFunction<OptionalInt> epochAt) {
+        this.segment = segment;
+        this.epochAt = epochAt;
+    }
+
+    /** Takes the next batch, and returns the verdict on the one before it. */
+    public Optional<DamagedRange> add(BatchHeader batch) {
+        OptionalInt expected = batch.hasCurrentFormat() ? epochAt.apply(batch.firstOffset()) : OptionalInt.empty();
+        return advance(Optional.of(new Seen(batch, expected.orElse(batch.leaderEpoch()))));
+    }
+
+    /** Whether the last batch disagrees, and so needs the next one for its verdict. */
+    public boolean isUndecided() {
+        return !agrees(last);
+    }
+
+    /** Returns the verdict on the last batch of the segment. */
+    public Optional<DamagedRange> finish() {
+        return advance(Optional.empty());
+    }
+
+    private Optional<DamagedRange> advance(Optional<Seen> next) {
+        Optional<DamagedRange> verdict = last.filter(batch -> !batch.agrees() && agrees(beforeLast) && agrees(next))
+                .map(batch -> rangeOf(batch, next));
+        beforeLast = last;
+        last = next;
+        return verdict;
+    }
+
+    private DamagedRange rangeOf(Seen odd, Optional<Seen> next) {
+        BatchHeader batch = odd.header();
+        boolean continuesEarlierEpoch = beforeLast.isEmpty()
+                ? 0 <= batch.leaderEpoch() && batch.leaderEpoch() < odd.expectedEpoch()
+                : hasEpoch(beforeLast, batch.leaderEpoch());
+        boolean isCertain = hasEpoch(next, odd.expectedEpoch()) && !continuesEarlierEpoch;
+        return new DamagedRange(
+                isCertain ? DamagedRange.Kind.EPOCH : DamagedRange.Kind.DOUBTFUL_EPOCH,
+                segment,
+                batch.position(),
+                batch.endPosition(),
+                batch.firstOffset(),
+                batch.nextOffset(),
+                "has the leader epoch " + batch.leaderEpoch() + " instead of " + odd.expectedEpoch());
+    }
+
+    private static boolean agrees(Optional<Seen> batch) {
+        return batch.map(Seen::agrees).orElse(true);
+    }
+
+    private static boolean hasEpoch(Optional<Seen> batch, int epoch) {
+        return batch.filter(seen -> seen.header().leaderEpoch() == epoch).isPresent();
+    }
+}

@@ -1,0 +1,59 @@
+package io.regent.broker.log.segment;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.Checksum;
+
+/**
+ * A buffer over the part of a file that was read last. It begins small and grows with each read, so that it serves a
+ * look at one batch as well as a pass over a segment. Bytes that the file has lost at its end read as zeros. Used by
+ * one thread.
+ */
+final class FileWindow {
+    private static final int FIRST_BYTES = 8 * 1024;
+    private static final int USUAL_BYTES = 256 * 1024;
+
+    private final SegmentWalk.Source file;
+    private final int endPosition;
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private int start;
+
+    FileWindow(SegmentWalk.Source file, int endPosition) {
+        this.file = file;
+        this.endPosition = endPosition;
+    }
+
+    /** Returns a range of the file, which is valid until the next call. */
+    ByteBuffer slice(int position, int length) throws IOException {
+        if (position < start || position + length > start + buffer.limit()) {
+            fill(position, length);
+        }
+        return buffer.slice(position - start, length);
+    }
+
+    /** Computes the checksum of a range in pieces, since a damaged length must not exhaust the heap. */
+    long checksum(Checksum checksum, int position, int end) throws IOException {
+        int from = position;
+        while (from < end) {
+            int length = Math.min(USUAL_BYTES, end - from);
+            checksum.update(slice(from, length));
+            from += length;
+        }
+        return checksum.getValue();
+    }
+
+    private void fill(int position, int length) throws IOException {
+        int usual = Math.clamp(2L * buffer.capacity(), FIRST_BYTES, USUAL_BYTES);
+        int size = Math.min(Math.max(length, usual), endPosition - position);
+        buffer = size > buffer.capacity()
+                ? ByteBuffer.allocate(size)
+                : buffer.clear().limit(size);
+        start = position;
+        int read = 0;
+        while (read >= 0 && buffer.hasRemaining()) {
+            read = file.read(buffer, (long) position + buffer.position());
+        }
+        Arrays.fill(buffer.array(), buffer.position(), size, (byte) 0);
+    }
+}

@@ -1,0 +1,83 @@
+package io.regent.broker.log.segment;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.LogSegments;
+import org.apache.kafka.storage.internals.log.OffsetPosition;
+
+/** Finds offsets in a segment, and takes its offset index only as a hint. Any thread may call it. */
+public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
+    /** Creates the lookup for one of a log's segments, none of which may change meanwhile. */
+    public static OffsetLookup among(LogSegments segments, LogSegment segment) {
+        long base = segment.baseOffset();
+        long end = segments.higherSegment(base).map(LogSegment::baseOffset).orElse(Long.MAX_VALUE);
+        return new OffsetLookup(segment, new SegmentWalk.Extent(base, end, segment.size()));
+    }
+
+    public SegmentWalk.Source source() {
+        return segment.log().channel()::read;
+    }
+
+    /**
+     * Returns the batch that has an offset, if the headers lead to it from an index entry without a gap. It verifies no
+     * checksum.
+     */
+    public Optional<BatchHeader> byHeaders(OffsetPosition entry, long offset) throws IOException {
+        FileWindow file = new FileWindow(source(), extent.size());
+        Optional<BatchHeader> batch = BatchHeader.at(file, entry.position, extent.size())
+                .filter(first -> extent.baseOffset() <= first.firstOffset() && first.firstOffset() <= entry.offset);
+        while (batch.isPresent() && batch.get().lastOffset() < offset) {
+            batch = continuation(file, batch.get());
+        }
+        // No batch before the first one vouches for its offset, so the index or the next batch must.
+        boolean isConfirmed = batch.isPresent()
+                && (batch.get().position() != entry.position
+                        || batch.get().lastOffset() == entry.offset
+                        || entry.position == 0
+                        || continuation(file, batch.get()).isPresent());
+        return isConfirmed ? batch : Optional.empty();
+    }
+
+    private Optional<BatchHeader> continuation(FileWindow file, BatchHeader batch) throws IOException {
+        return BatchHeader.at(file, batch.endPosition(), extent.size())
+                .filter(next -> next.firstOffset() == batch.nextOffset());
+    }
+
+    /**
+     * Begins a walk shortly before an offset: at a sound batch that the index names, or else at the segment's start.
+     * That batch precedes the offset's own entry, because a walk cannot judge the offset of its first batch.
+     */
+    public SegmentWalk walkTo(long offset) throws IOException {
+        long indexed = offset > extent.baseOffset() ? segment.offsetIndex().lookup(offset).offset : offset;
+        for (long distance = 1; indexed - distance > extent.baseOffset(); distance *= 2) {
+            int position = segment.offsetIndex().lookup(indexed - distance).position;
+            if (position > 0
+                    && position < extent.size()
+                    && walkFrom(position).next() instanceof SegmentWalk.Sound first
+                    && first.header().lastOffset() < offset) {
+                return walkFrom(position);
+            }
+        }
+        return walkFrom(0);
+    }
+
+    /** Returns an offset above those of all batches within {@code bytes} from a position. */
+    public long offsetBehind(OffsetPosition from, int bytes) throws IOException {
+        Optional<OffsetPosition> entry = segment.offsetIndex().fetchUpperBoundOffset(from, bytes);
+        if (entry.isEmpty() || entry.get().position < from.position + bytes) {
+            return extent.endOffset();
+        }
+        // Too low an offset would hide aborted transactions, so the batch has to confirm the entry.
+        long indexed = entry.get().offset;
+        return BatchHeader.at(new FileWindow(source(), extent.size()), entry.get().position, extent.size())
+                        .filter(batch -> from.offset <= batch.firstOffset() && batch.firstOffset() <= indexed)
+                        .isPresent()
+                ? indexed
+                : extent.endOffset();
+    }
+
+    private SegmentWalk walkFrom(int position) {
+        return new SegmentWalk(source(), extent, position, extent.baseOffset());
+    }
+}

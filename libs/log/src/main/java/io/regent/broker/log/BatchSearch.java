@@ -50,7 +50,8 @@ final class BatchSearch {
         if (usual.isPresent() && damage.lostIn(segment).isEmpty()) {
             return usual;
         }
-        Optional<BatchHeader> found = first(segment, offset, sound -> Optional.of(sound.header()));
+        Optional<BatchHeader> found = first(
+                segment, offset, sound -> Optional.of(sound.header()).filter(batch -> batch.lastOffset() >= offset));
         if (entry.position < 0
                 || entry.position > found.map(BatchHeader::position).orElse(segment.size())) {
             damage.requestScan(segment.baseOffset(), segment.baseOffset() + 1);
@@ -80,9 +81,9 @@ final class BatchSearch {
     }
 
     /**
-     * Verifies the segment's batches from an offset on, until the function has a result for one.
+     * Verifies the segment's batches from shortly before an offset, until the function has a result for one.
      *
-     * @throws DamagedRecordsException if damage comes first
+     * @throws DamagedRecordsException if damage at or behind the offset comes first
      */
     <T> Optional<T> first(LogSegment segment, long offset, Function<SegmentWalk.Sound, Optional<T>> function)
             throws IOException {
@@ -91,7 +92,7 @@ final class BatchSearch {
             if (step.get() instanceof DamagedRange range && range.contains(Math.max(offset, range.firstOffset()))) {
                 throw new DamagedRecordsException(store.topicPartition(), range);
             }
-            if (step.get() instanceof SegmentWalk.Sound sound && sound.header().lastOffset() >= offset) {
+            if (step.get() instanceof SegmentWalk.Sound sound) {
                 Optional<T> result = function.apply(sound);
                 if (result.isPresent()) {
                     pass.finish();

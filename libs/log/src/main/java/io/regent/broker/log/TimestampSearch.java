@@ -108,7 +108,9 @@ final class TimestampSearch {
         LongAccumulator largest = new LongAccumulator(Math::max, Long.MIN_VALUE);
         batches.first(segment, fromOffset, sound -> {
             RecordBatch batch = sound.batch();
-            if (batch.maxTimestamp() > largest.get() && !Objects.equals(batch.countOrNull(), 0)) {
+            if (batch.lastOffset() >= fromOffset
+                    && batch.maxTimestamp() > largest.get()
+                    && !Objects.equals(batch.countOrNull(), 0)) {
                 largest.accumulate(
                         batch.baseOffset() < fromOffset ? largestIn(batch, fromOffset) : batch.maxTimestamp());
             }
@@ -151,10 +153,7 @@ final class TimestampSearch {
 
     private Optional<TimestampAndOffset> firstIn(LogSegment segment, long timestamp, long fromOffset)
             throws IOException {
-        long indexed = segment.timeIndex().lookup(timestamp).offset;
-        // Some versions of Kafka index the last offset of an append, whose earlier batches may have the timestamp.
-        long from = Math.max(
-                segment.offsetIndex().lookup(segment.offsetIndex().lookup(indexed).offset - 1).offset, fromOffset);
+        long from = Math.max(segment.timeIndex().lookup(timestamp).offset, fromOffset);
         return batches.first(
                 segment,
                 from,

@@ -9,6 +9,7 @@ import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.files.ResumePointFile;
+import io.regent.broker.log.segment.DamagedRange;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tests damage the first batch to see where recovery has begun: a full recovery empties the log. */
+/** The tests damage the first batch to see where recovery has begun: only a full recovery notices that. */
 class ResumePointTest {
     private static final int BATCHES = 6;
     private static final String SEGMENT = "00000000000000000000";
@@ -80,6 +81,7 @@ class ResumePointTest {
         recover(BATCHES);
 
         assertThat(values(log, BATCHES - 1)).containsExactly("v", "kept");
+        assertThat(log.damage().ranges()).isEmpty();
     }
 
     @Test
@@ -107,7 +109,7 @@ class ResumePointTest {
 
         recover(BATCHES);
 
-        assertThat(log.logEndOffset()).isZero();
+        assertThat(log.damage().ranges()).extracting(DamagedRange::firstOffset).contains(0L);
         assertThat(ResumePointFile.in(fixture.dir)).doesNotExist();
     }
 
@@ -117,14 +119,14 @@ class ResumePointTest {
 
         recover(BATCHES);
 
-        assertThat(log.logEndOffset()).isZero();
+        assertThat(log.damage().ranges()).extracting(DamagedRange::firstOffset).contains(0L);
     }
 
     @Test
     void aLowerRecoveryPointCausesAFullRecovery() throws IOException {
         recover(BATCHES - 1);
 
-        assertThat(log.logEndOffset()).isZero();
+        assertThat(log.damage().ranges()).extracting(DamagedRange::firstOffset).contains(0L);
     }
 
     @Test

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.zip.Checksum;
 
 /**
- * A buffer over the part of a file that was read last. It begins small and grows with each read, so that it serves a
- * look at one batch as well as a pass over a segment. Bytes that the file has lost at its end read as zeros. Used by
- * one thread.
+ * A buffer over the part of a file that was read last. It begins small and grows as it reads, so that it serves a look
+ * at one batch as well as a pass over a segment. Bytes that the file has lost at its end read as zeros. Used by one
+ * thread.
  */
 final class FileWindow {
     private static final int FIRST_BYTES = 8 * 1024;
@@ -18,6 +18,7 @@ final class FileWindow {
     private final int endPosition;
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private int start;
+    private long bytesRead;
 
     FileWindow(SegmentWalk.Source file, int endPosition) {
         this.file = file;
@@ -44,12 +45,14 @@ final class FileWindow {
     }
 
     private void fill(int position, int length) throws IOException {
-        int usual = Math.clamp(2L * buffer.capacity(), FIRST_BYTES, USUAL_BYTES);
+        // A search that skips large batches needs only their headers.
+        int usual = position > start + buffer.limit() ? FIRST_BYTES : Math.clamp(bytesRead, FIRST_BYTES, USUAL_BYTES);
         int size = Math.min(Math.max(length, usual), endPosition - position);
         buffer = size > buffer.capacity()
                 ? ByteBuffer.allocate(size)
                 : buffer.clear().limit(size);
         start = position;
+        bytesRead += size;
         int read = 0;
         while (read >= 0 && buffer.hasRemaining()) {
             read = file.read(buffer, (long) position + buffer.position());

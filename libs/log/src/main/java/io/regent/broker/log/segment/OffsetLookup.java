@@ -2,6 +2,7 @@ package io.regent.broker.log.segment;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.OffsetPosition;
@@ -49,17 +50,18 @@ public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
      * That batch precedes the offset's own entry, because a walk cannot judge the offset of its first batch.
      */
     public SegmentWalk walkTo(long offset) throws IOException {
+        FileWindow file = new FileWindow(source(), extent.size());
         long indexed = offset > extent.baseOffset() ? segment.offsetIndex().lookup(offset).offset : offset;
         for (long distance = 1; indexed - distance > extent.baseOffset(); distance *= 2) {
             int position = segment.offsetIndex().lookup(indexed - distance).position;
             if (position > 0
                     && position < extent.size()
-                    && walkFrom(position).next() instanceof SegmentWalk.Sound first
+                    && walkFrom(file, position).next() instanceof SegmentWalk.Sound first
                     && first.header().lastOffset() < offset) {
-                return walkFrom(position);
+                return walkFrom(file, position);
             }
         }
-        return walkFrom(0);
+        return walkFrom(file, 0);
     }
 
     /** Returns an offset above those of all batches within {@code bytes} from a position. */
@@ -70,14 +72,16 @@ public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
         }
         // Too low an offset would hide aborted transactions, so the batch has to confirm the entry.
         long indexed = entry.get().offset;
-        return BatchHeader.at(new FileWindow(source(), extent.size()), entry.get().position, extent.size())
+        int position = entry.get().position;
+        FileWindow header = new FileWindow(source(), position + DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+        return BatchHeader.at(header, position, extent.size())
                         .filter(batch -> from.offset <= batch.firstOffset() && batch.firstOffset() <= indexed)
                         .isPresent()
                 ? indexed
                 : extent.endOffset();
     }
 
-    private SegmentWalk walkFrom(int position) {
-        return new SegmentWalk(source(), extent, position, extent.baseOffset());
+    private SegmentWalk walkFrom(FileWindow file, int position) {
+        return new SegmentWalk(file, extent, position, extent.baseOffset());
     }
 }

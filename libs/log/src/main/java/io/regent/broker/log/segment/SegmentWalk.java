@@ -52,7 +52,11 @@ public final class SegmentWalk {
 
     /** Begins at the position of a batch, whose offsets are at least {@code nextOffset}. */
     public SegmentWalk(Source source, Extent extent, int position, long nextOffset) {
-        this.file = new FileWindow(source, extent.size());
+        this(new FileWindow(source, extent.size()), extent, position, nextOffset);
+    }
+
+    SegmentWalk(FileWindow file, Extent extent, int position, long nextOffset) {
+        this.file = file;
         this.extent = extent;
         this.position = position;
         this.nextOffset = nextOffset;

@@ -12,7 +12,6 @@ import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,8 +36,6 @@ class DamagedLogTest {
     private static final Uuid ID = Uuid.randomUuid();
 
     /** The position of the length field in a batch. */
-    private static final int BATCH_LENGTH_AT = 8;
-
     @TempDir
     Path temp;
 
@@ -73,12 +70,9 @@ class DamagedLogTest {
         manager.close();
     }
 
-    private void setBatchLength(int length) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(
-                temp.resolve("orders-0/00000000000000000000.log").toFile(), "rw")) {
-            file.seek(BATCH_LENGTH_AT);
-            file.writeInt(length);
-        }
+    /** Adds a segment whose name is no offset. */
+    private Path preventOpening() throws IOException {
+        return Files.createFile(temp.resolve("orders-0/copy.log"));
     }
 
     @Test
@@ -97,14 +91,7 @@ class DamagedLogTest {
 
     @Test
     void aLogThatCannotBeOpenedStaysAsItIs() throws IOException {
-        int length = 1;
-        int before;
-        try (RandomAccessFile file = new RandomAccessFile(
-                temp.resolve("orders-0/00000000000000000000.log").toFile(), "r")) {
-            file.seek(BATCH_LENGTH_AT);
-            before = file.readInt();
-        }
-        setBatchLength(length);
+        Path obstacle = preventOpening();
 
         start();
         assertThat(values(manager.getLog(BILLS).orElseThrow(), 0)).containsExactly("1", "2");
@@ -114,7 +101,7 @@ class DamagedLogTest {
                 .hasMessageContaining("orders-0");
         manager.close();
 
-        setBatchLength(before);
+        Files.delete(obstacle);
         start();
         assertThat(values(manager.getLog(ORDERS).orElseThrow(), 0)).containsExactly("1", "2");
     }
@@ -122,7 +109,7 @@ class DamagedLogTest {
     @Test
     void aDamagedLogKeepsItsCleanerOffsetUntilItIsDeleted() throws IOException {
         Path checkpoint = Files.writeString(temp.resolve("cleaner-offset-checkpoint"), "0\n2\norders 0 2\nbills 0 0\n");
-        setBatchLength(1);
+        preventOpening();
         start();
         assertThat(checkpoint).content().contains("orders 0 2");
 
@@ -138,7 +125,7 @@ class DamagedLogTest {
         log.updateHighWatermark(2);
         log.maybeIncrementLogStartOffset(2, LogStartOffsetIncrementReason.ClientRecordDeletion);
         manager.close();
-        setBatchLength(1);
+        preventOpening();
         start();
 
         manager.deleteAsync(List.of(ORDERS));

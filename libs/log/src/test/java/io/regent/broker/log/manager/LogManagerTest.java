@@ -156,16 +156,18 @@ class LogManagerTest {
         LogManager manager = start("a");
         PartitionLog log = manager.getOrCreate(ORDERS, Optional.empty(), true);
         append(log, LogFixture.idempotent(7, 0, 0, LogFixture.record("k", "1")));
+        log.maintenance().seal().publish();
         append(log, LogFixture.idempotent(7, 0, 1, LogFixture.record("k", "2")));
+        append(log, LogFixture.idempotent(7, 0, 2, LogFixture.record("k", "3")));
         Map<Long, Boolean> stalledByLogEnd = new HashMap<>();
         beforeEachIndex(PausingSegment.firstOf(log), () -> {
             StalledWriter.waitTwoTimeouts(manager.stalls(), false);
             stalledByLogEnd.put(log.logEndOffset(), !manager.stalls().stalled().isEmpty());
         });
 
-        manager.truncateTo(Map.of(ORDERS, 1L));
+        manager.truncateTo(Map.of(ORDERS, 2L));
 
-        assertThat(stalledByLogEnd).isEqualTo(Map.of(2L, true, 1L, false));
+        assertThat(stalledByLogEnd).isEqualTo(Map.of(3L, true, 2L, false));
     }
 
     private static void beforeEachIndex(PausingSegment segment, Runnable action) {

@@ -204,14 +204,15 @@ class PreviousBrokerEpochTest {
     }
 
     @Test
-    void aSegmentThatIsCutInTheMiddleOfTheLogIsUnclean() throws IOException {
+    void damageInTheMiddleOfTheLogIsReportedInsteadOfAnUncleanShutdown() throws IOException {
         Files.delete(temp.resolve(FIRST_SEGMENT + ".index"));
         Path segment = temp.resolve(FIRST_SEGMENT + ".log");
         byte[] bytes = Files.readAllBytes(segment);
         bytes[bytes.length - 1] ^= 1;
         Files.write(segment, bytes);
 
-        assertThat(start()).isEqualTo(UNCLEAN);
+        assertThat(start()).isEqualTo(EPOCH);
+        assertThat(orders().damage().ranges()).hasSize(1);
         assertThat(orders().logEndOffset()).isEqualTo(3);
     }
 

@@ -285,3 +285,24 @@ tests:
     alert_rule_test:
       - {alertname: RegentNoSingleController, eval_time: 70m}
       - {alertname: RegentInvalidDecisions, eval_time: 70m}
+
+  - interval: 1m
+    input_series:
+      - {series: 'regent_log_damage{job="kafka",broker="1",level="problem",range="orders-0:5-9"}', values: _x20 1x20}
+      - {series: 'regent_log_damage{job="kafka",broker="2",level="warning",range="orders-0:5-9"}', values: _x20 1x20}
+      - {series: 'regent_log_damage{job="kafka"}', values: 0x40}
+      - {series: 'regent_health_findings{job="kafka",code="leader-damaged"}', values: _x20 1x20}
+    alert_rule_test:
+      - {alertname: RegentLeaderDamaged, eval_time: 20m}
+      - {alertname: RegentReplicaDamaged, eval_time: 20m}
+      - {alertname: RegentHealthFindings, eval_time: 30m}
+      - alertname: RegentLeaderDamaged
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {job: kafka, broker: "1", level: problem, range: "orders-0:5-9", severity: critical}
+            exp_annotations: {summary: "Broker 1 cannot serve the damaged records orders-0:5-9. See docs/guide/damage.md."}
+      - alertname: RegentReplicaDamaged
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: kafka, broker: "2", level: warning, range: "orders-0:5-9", severity: warning}
+            exp_annotations: {summary: "Broker 2 has not repaired the damaged records orders-0:5-9. See docs/guide/damage.md."}

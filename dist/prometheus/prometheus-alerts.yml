@@ -13,7 +13,7 @@ groups:
 
       # Each code is an alert of its own, so that a lasting finding hides no other. Regent 1.0 exports only the total.
       - alert: RegentHealthFindings
-        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+"} > 0 or (kafka_server_health_findingcount > 0 unless on (job, instance) regent_health_findings)
+        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+|(leader|replica)-damaged"} > 0 or (kafka_server_health_findingcount > 0 unless on (job, instance) regent_health_findings)
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -145,6 +145,20 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A disk of {{ $labels.instance }} has stalled. Check the disk."
+
+      - alert: RegentLeaderDamaged
+        expr: regent_log_damage{level="problem"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Broker {{ $labels.broker }} cannot serve the damaged records {{ $labels.range }}. See docs/guide/damage.md."
+
+      - alert: RegentReplicaDamaged
+        expr: regent_log_damage{level="warning"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.broker }} has not repaired the damaged records {{ $labels.range }}. See docs/guide/damage.md."
 
       - alert: RegentCompactionFailed
         expr: kafka_log_logcleanermanager_uncleanable_partitions_count > 0

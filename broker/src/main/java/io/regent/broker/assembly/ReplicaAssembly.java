@@ -63,6 +63,7 @@ record ReplicaAssembly(
         loadLogs(configuration.feeds(), replicas, fail);
         replicas.startup();
         parts.push("replicas", replicas);
+        replicas.damaged().start(this::isControllerKafka);
         controller.onPeersChanged(replicas::peersChanged);
         // The thread that expires delayed requests is started by its timer, so it is found and watched by name.
         EssentialThreads.current().watchStarted("replica-delayed-", () -> true);
@@ -70,6 +71,7 @@ record ReplicaAssembly(
         findings.replicasFrom(() -> new HealthReport(false, replicas.writeObstacles(controller.suspected()))
                 .withPartitionWarnings(replicas.heldTombstones())
                 .withPartitionWarnings(replicas.retentionWarnings())
+                .withDamaged(replicas.damaged().describe())
                 .withSpace(ReplicaSpace.of(storage.logs().allLogs())));
         findings.warningsFrom(() -> RestoreHold.warnings(replicas.partitions()));
         if (config.hasBrokerRole()) {
@@ -164,12 +166,16 @@ record ReplicaAssembly(
 
     private void watchTieredReplicas(ReplicaManager replicas) {
         Runnable check = () -> {
-            if (replicas.pollTieredReplicas(self.registrar().replaceability().controller() == ControllerKind.KAFKA)) {
+            if (replicas.pollTieredReplicas(isControllerKafka())) {
                 notifyController();
             }
         };
         Future<?> checks = storage.scheduler().schedule("tiered-replicas", check, 0, ReplicaManager.TIERED_POLL_MS);
         parts.push("checks of tiered replicas", () -> checks.cancel(false));
+    }
+
+    private boolean isControllerKafka() {
+        return self.registrar().replaceability().controller() == ControllerKind.KAFKA;
     }
 
     void watchForStalls(RequestServer server) {

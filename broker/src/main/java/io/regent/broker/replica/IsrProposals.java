@@ -110,11 +110,17 @@ final class IsrProposals {
         maybeShrink(leader, "are short of disk space", leader::stoppedShortMembers);
         if (leader.mayResign() && !leader.successors().isEmpty()) {
             // An append may be under way, so only the lock shows which members have all records.
-            underWriteLock(() -> Optional.of(leader.successors())
-                            .filter(successors -> leader.mayResign() && !successors.isEmpty())
-                            .map(successors -> prepare(leader, leader.resign(), successors)))
-                    .ifPresent(this::send);
+            resign(leader, leader::successors);
         }
+    }
+
+    /** Resigns in favour of the successors, which are read under the lock. Returns whether it has. */
+    boolean resign(LeaderState leader, Supplier<Set<Integer>> successors) {
+        Optional<Sent> resignation = underWriteLock(() -> Optional.of(successors.get())
+                .filter(ids -> leader.mayResign() && !ids.isEmpty())
+                .map(ids -> prepare(leader, leader.resign(), ids)));
+        resignation.ifPresent(this::send);
+        return resignation.isPresent();
     }
 
     /**

@@ -10,6 +10,7 @@ import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.WriteRefusal;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -67,6 +68,9 @@ public final class LeaderState implements WriteRefusal.Leader {
     private final ConcurrentHashMap<Integer, FollowerState> followers = new ConcurrentHashMap<>();
     /** Whether the disk is short of space, for each follower that has fetched in this epoch. */
     private final Map<Integer, Boolean> reportedShort = new ConcurrentHashMap<>();
+
+    /** The followers whose last fetch in this epoch has reported a damaged log. */
+    private final Set<Integer> reportedDamaged = ConcurrentHashMap.newKeySet();
 
     private volatile long nextResignationMs = Long.MIN_VALUE;
     private volatile IsrState isr;
@@ -145,6 +149,7 @@ public final class LeaderState implements WriteRefusal.Leader {
     void retire() {
         retired = true;
         hold.end();
+        hold.endResignation();
     }
 
     boolean isRetired() {
@@ -314,12 +319,18 @@ public final class LeaderState implements WriteRefusal.Leader {
                         .isCaughtUp(log.logEndOffset(), context.time().milliseconds(), SHORT_LAG_MS);
     }
 
-    void reportSpace(int follower, boolean isShort) {
+    void reportStorage(int follower, boolean isShort, boolean isDamaged) {
+        if (isDamaged) {
+            reportedDamaged.add(follower);
+        } else {
+            reportedDamaged.remove(follower);
+        }
+        // This comes last, because it makes the whole report count as known.
         reportedShort.put(follower, isShort);
     }
 
-    /** Whether a fetch in this epoch has shown if the follower is short of space. */
-    boolean knowsSpaceOf(int follower) {
+    /** Whether a fetch in this epoch has shown if the follower is short of space or damaged. */
+    boolean knowsStorageOf(int follower) {
         return reportedShort.containsKey(follower);
     }
 
@@ -337,6 +348,18 @@ public final class LeaderState implements WriteRefusal.Leader {
         return replica == context.brokerId()
                 ? log.space().is(SpaceLevel.SHORT)
                 : reportedShort.getOrDefault(replica, false);
+    }
+
+    /** Whether a follower should lead only if no other can. */
+    boolean isUnfit(int follower) {
+        return isShort(follower) || reportedDamaged.contains(follower);
+    }
+
+    /** Returns the live followers in the ISR that are not known to be unfit. */
+    List<Integer> fitMembers() {
+        return isr.isr().stream()
+                .filter(id -> id != context.brokerId() && isAlive(id) && !isUnfit(id))
+                .toList();
     }
 
     ShortReplicas shortReplicas() {

@@ -471,17 +471,17 @@ public final class Partition {
     }
 
     /**
-     * Records whether a fetching follower's disk is short of space. A follower that has stopped copying still repeats
-     * its fetch, so its removal needs no timer.
+     * Records whether a fetching follower's disk is short of space, and whether its log is damaged. A follower that has
+     * stopped copying still repeats its fetch, so its removal needs no timer.
      *
      * @return whether the follower is an ISR member that lacks space, and fewer than min.insync.replicas have space
      */
-    public boolean reportSpace(int follower, boolean isShort) {
+    public boolean reportStorage(int follower, boolean isShort, boolean isDamaged) {
         LeaderState state = leader.orElse(null);
         if (state == null) {
             return false;
         }
-        state.reportSpace(follower, isShort);
+        state.reportStorage(follower, isShort, isDamaged);
         if (isShort || state.isShort(context.brokerId())) {
             relieveShortage();
         }
@@ -495,6 +495,11 @@ public final class Partition {
         leader.ifPresent(isrChanges::relieveShortage);
         // A follower that was about to join the ISR no longer holds back the high watermark once it stops copying.
         maybeIncrementHighWatermark();
+    }
+
+    /** Asks the controller to elect one of these members. Returns false if that leader cannot resign now. */
+    boolean resign(LeaderState state, Set<Integer> successors) {
+        return isrChanges.resign(state, () -> successors);
     }
 
     /** Recomputes the high watermark, since a joining follower that held it back may have died or hung by now. */

@@ -6,14 +6,20 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/** The tagged fields about one partition's disk space. Brokers and controllers that do not know a tag ignore it. */
+/**
+ * The tagged fields about one partition's disk space and damage. Brokers and controllers that do not know a tag ignore
+ * it.
+ */
 public enum ShortageTags {
     /** In a Fetch request: the follower's disk is short of space. */
     SHORT(20_300),
     /** In its response: the ISR cannot spare the follower, and producers wait, so it should copy what is left. */
     NEEDED(20_301),
     /** In AlterPartition, with an unchanged ISR: the leader resigns in favour of one of these brokers. */
-    SUCCESSORS(20_302);
+    SUCCESSORS(20_302),
+
+    /** In a Fetch request: the follower's log is damaged. */
+    DAMAGED(20_303);
 
     private final int tag;
 

@@ -14,8 +14,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.StopReplicaResponse;
 
 /**
- * Responds to the controller's {@link HandoverQuestion}s, one at a time. It takes no partition's lock, so a stalled
- * disk does not delay the response.
+ * Responds to the controller's {@link HandoverQuestion}s, one at a time, and prepares resignations. It takes no
+ * partition's lock, so a stalled disk does not delay the response.
  */
 public final class Successions {
 
@@ -60,8 +60,8 @@ public final class Successions {
 
     private Readiness prepare(LeaderState leader, int controllerEpoch, Successor successor) {
         int id = successor.brokerId();
-        boolean mayBeUnfit = !successor.isLastChoice() && !leader.knowsSpaceOf(id);
-        if (!successor.isLastChoice() && leader.isShort(id)) {
+        boolean mayBeUnfit = !successor.isLastChoice() && !leader.knowsStorageOf(id);
+        if (!successor.isLastChoice() && leader.isUnfit(id)) {
             leader.hold().endIfUnconfirmed();
             wakeWrites(leader);
             return Readiness.UNFIT;
@@ -75,6 +75,32 @@ public final class Successions {
         return !mayBeUnfit && end.isPresent() && leader.hold().confirm(end.getAsLong())
                 ? Readiness.READY
                 : Readiness.BEHIND;
+    }
+
+    /**
+     * Holds a leader's writes back until {@link #endResignation}, and returns the fit members that are ready to lead.
+     */
+    Set<Integer> prepareResignation(LeaderState leader) {
+        boolean holds = holdsWrites;
+        if (holds) {
+            leader.hold().beginResignation();
+        }
+        Set<Integer> ready = new HashSet<>();
+        for (int id : leader.fitMembers()) {
+            // The member's first report may have arrived only now.
+            boolean isFit = leader.knowsStorageOf(id) && !leader.isUnfit(id);
+            if (isFit && (!holds || leader.provenEndOf(id).stream().anyMatch(leader.hold()::isCoveredBy))) {
+                ready.add(id);
+            } else {
+                endFetchWaits.accept(id);
+            }
+        }
+        return ready;
+    }
+
+    void endResignation(LeaderState leader) {
+        leader.hold().endResignation();
+        wakeWrites(leader);
     }
 
     private void wakeWrites(LeaderState leader) {

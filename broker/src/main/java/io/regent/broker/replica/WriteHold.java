@@ -32,12 +32,17 @@ public final class WriteHold {
         }
     }
 
+    private static final long NOT_RESIGNING = Long.MIN_VALUE;
+
     private final Time time;
     private final AtomicInteger appending = new AtomicInteger();
     private final AtomicLong acknowledgedEnd;
 
     /** The current hold, or null. */
     private final AtomicReference<Period> period = new AtomicReference<>();
+
+    /** The end of the leader's own hold. It is kept apart from the controller's, so that neither ends the other. */
+    private volatile long resigningUntilMs = NOT_RESIGNING;
 
     WriteHold(Time time, long acknowledgedEnd) {
         this.time = time;
@@ -52,7 +57,7 @@ public final class WriteHold {
     /** Returns whether an append with acks=1 may begin. If so, {@link #endAppend} must follow. */
     boolean tryBeginAppend() {
         appending.incrementAndGet();
-        if (current() == null) {
+        if (current() == null && !isResigning()) {
             return true;
         }
         appending.decrementAndGet();
@@ -68,7 +73,7 @@ public final class WriteHold {
     /** Whether a write with acks=1 should wait for the outcome of the change. */
     public boolean delaysWrites() {
         Period now = current();
-        return now != null && now.phase() != Phase.STOPPED;
+        return now == null ? isResigning() : now.phase() != Phase.STOPPED;
     }
 
     /** Begins a hold, unless one of this controller epoch still lasts. */
@@ -83,9 +88,27 @@ public final class WriteHold {
     boolean confirm(long successorEnd) {
         Period now = current();
         return now != null
-                && appending.get() == 0
-                && successorEnd >= acknowledgedEnd.get()
+                && isCoveredBy(successorEnd)
                 && (now.phase() != Phase.ASKED || period.compareAndSet(now, now.in(Phase.CONFIRMED)));
+    }
+
+    /** During a hold, returns whether a log with this end has all records that were appended with acks=1. */
+    boolean isCoveredBy(long successorEnd) {
+        return appending.get() == 0 && successorEnd >= acknowledgedEnd.get();
+    }
+
+    /** Begins or renews the hold of a leader that is about to resign. */
+    void beginResignation() {
+        resigningUntilMs = time.milliseconds() + HandoverQuestion.HOLD_MS;
+    }
+
+    void endResignation() {
+        resigningUntilMs = NOT_RESIGNING;
+    }
+
+    private boolean isResigning() {
+        long untilMs = resigningUntilMs;
+        return untilMs != NOT_RESIGNING && time.milliseconds() < untilMs;
     }
 
     void end() {

@@ -120,14 +120,19 @@ final class PlanMonitor {
         smallestGaps = next;
     }
 
-    PlanReadings readings(long nowMs) {
+    PlanReadings readings(long nowMs, Set<Integer> unheard) {
         Set<PartitionId> stalled = smallestGaps.entrySet().stream()
                 .filter(gap -> nowMs - gap.getValue().atMs() >= STALL_MS)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
         shrinks.values().removeIf(shrink -> nowMs - shrink.atMs() >= HOLD_MS);
         return new PlanReadings(
-                disks, Maps.transformValues(shrinks, Shrink::partition), stalled, unfit, bytesPerSecond(nowMs));
+                disks,
+                unheard,
+                Maps.transformValues(shrinks, Shrink::partition),
+                stalled,
+                unfit,
+                bytesPerSecond(nowMs));
     }
 
     private long bytesPerSecond(long nowMs) {

@@ -13,9 +13,11 @@ import io.regent.metadata.PartitionId;
 import io.regent.metadata.PlanHead;
 import io.regent.metadata.PlanProgress;
 import io.regent.metadata.PlanStatus;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,9 @@ final class PlanPacer {
      */
     private final SortedMap<Integer, CompletableFuture<BrokerDisks>> queries = new TreeMap<>();
 
+    /** The brokers whose first query for this plan has not ended. */
+    private final Set<Integer> unheard = new HashSet<>();
+
     private long nextQueryMs;
     private long steps;
     private boolean isStepPending;
@@ -91,6 +96,7 @@ final class PlanPacer {
         if (id.equals(planId)) {
             moves = Optional.of(read);
             queryDisks();
+            unheard.addAll(queries.keySet());
             proceed();
         }
     }
@@ -137,8 +143,9 @@ final class PlanPacer {
         if (moves.isPresent() && nowMs - nextQueryMs >= 0) {
             queryDisks();
         }
-        events.accept(moves.<Event>map(all -> new Event.PlanStepDue(planId, all, monitor.readings(nowMs), steps++))
-                .orElseGet(Event.ThrottlesLeftOver::new));
+        events.accept(
+                moves.<Event>map(all -> new Event.PlanStepDue(planId, all, monitor.readings(nowMs, unheard), steps++))
+                        .orElseGet(Event.ThrottlesLeftOver::new));
     }
 
     private boolean continuesUnchanged(PlanHead head) {
@@ -154,6 +161,7 @@ final class PlanPacer {
             }
             return state != Future.State.RUNNING;
         });
+        unheard.retainAll(queries.keySet());
     }
 
     /** Brokers without a move in progress are asked too, for their free space. */

@@ -29,7 +29,7 @@ public record HandoverQuestion(
         READY,
         /** The successor lacks such records, or the broker has yet to learn that it leads in this epoch. */
         BEHIND,
-        /** The successor could not take writes. No hold has begun. */
+        /** The successor could not take writes, or its log is damaged. No hold has begun. */
         UNFIT,
         /** The broker no longer leads in this epoch. */
         NOT_LEADER

@@ -30,10 +30,10 @@ import java.util.TreeSet;
  *
  * <p>{@code when plan orders-0=3,4 rate=1000 slots=1} stores a plan whose moves are numbered in the order of their
  * partitions; each has 100 bytes. {@code when step} may have {@code shrunk=PARTITION lagging=BROKERS},
- * {@code stalled=PARTITION}, {@code room=BROKER,BYTES} and {@code unreadable}. {@code plan running done=1 started=0}
- * checks the phase, the counts and the moves in progress, and {@code says} looks for a reason in the status. With
- * {@code stuck=true} or {@code false} it also checks {@code awaited=BROKERS}, and whether there is a time left
- * ({@code timed}).
+ * {@code stalled=PARTITION}, {@code damaged=BROKERS in=PARTITION}, {@code unheard=BROKERS}, {@code room=BROKER,BYTES}
+ * and {@code unreadable}. {@code plan running done=1 started=0} checks the phase, the counts and the moves in progress,
+ * and {@code says} looks for a reason in the status. With {@code stuck=true} or {@code false} it also checks
+ * {@code awaited=BROKERS}, and whether there is a time left ({@code timed}).
  */
 final class ScenarioPlan {
 
@@ -103,8 +103,12 @@ final class ScenarioPlan {
                     room.get(0),
                     new BrokerDisks(Map.of(), List.of(new BrokerDisks.Volume(10_000, 500L + room.get(1)))));
         }
+        for (int id : ids(words, "damaged")) {
+            disks.put(id, new BrokerDisks(Map.of(), List.of(), Set.of(Words.partition(words.text("in")))));
+        }
         return new PlanReadings(
                 disks,
+                ids(words, "unheard"),
                 Maps.asMap(ids(words, "lagging"), id -> Words.partition(words.text("shrunk"))),
                 words.has("stalled") ? Set.of(Words.partition(words.text("stalled"))) : Set.of(),
                 words.has("unfit") ? Set.of(Words.partition(words.text("unfit"))) : Set.of(),

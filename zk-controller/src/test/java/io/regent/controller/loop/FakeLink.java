@@ -44,6 +44,7 @@ final class FakeLink implements BrokerLink {
     int endedTerms;
     final Map<Integer, BrokerDisks> disks = new HashMap<>();
     int diskQueries;
+    CompletableFuture<Void> disksAnswered = CompletableFuture.completedFuture(null);
     boolean reportsCatchUps;
 
     /** The brokers whose report is awaited, and whether each is asked about its standby. */
@@ -131,7 +132,7 @@ final class FakeLink implements BrokerLink {
     @Override
     public CompletableFuture<BrokerDisks> disks(BrokerRegistration broker, Optional<List<PartitionId>> partitions) {
         diskQueries++;
-        return CompletableFuture.completedFuture(disks.getOrDefault(broker.id(), new BrokerDisks(Map.of(), List.of())));
+        return disksAnswered.thenApply(done -> disks.getOrDefault(broker.id(), new BrokerDisks(Map.of(), List.of())));
     }
 
     @Override

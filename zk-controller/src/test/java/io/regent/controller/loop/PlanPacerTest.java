@@ -30,6 +30,7 @@ import io.regent.metadata.ProtocolLevel;
 import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.TopicImage;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
@@ -148,7 +149,23 @@ class PlanPacerTest extends LoopFixture {
         assertThat(status().runningCount()).isEqualTo(1);
     }
 
+    @Test
+    void aReplicaIsRemovedOnlyAfterTheFirstQueryForDamageHasEnded() {
+        link.disksAnswered = new CompletableFuture<>();
+        applyPlan(Replicas.of(1));
+        pass(2_000);
+        assertThat(image.assignment(MOVED).target()).isEqualTo(Replicas.of(1, 2));
+
+        link.disksAnswered.completeExceptionally(new IOException("denied"));
+        pass(500);
+        assertThat(image.assignment(MOVED).target()).isEqualTo(Replicas.of(1));
+    }
+
     private void applyPlan() {
+        applyPlan(Replicas.of(1, 2, 3));
+    }
+
+    private void applyPlan(Replicas target) {
         deliver(new StoreEvent.Observed(new Event.PlanObserved(Optional.of(new PlanHead(
                 "p",
                 PlanHead.Origin.OPERATOR,
@@ -160,7 +177,7 @@ class PlanPacerTest extends LoopFixture {
                 5)))));
         pass(50);
         deliver(new StoreEvent.MovesRead(
-                TERM, "p", List.of(new Move(MOVED, TopicId.NONE, Replicas.of(1, 2), Replicas.of(1, 2, 3), BYTES))));
+                TERM, "p", List.of(new Move(MOVED, TopicId.NONE, Replicas.of(1, 2), target, BYTES))));
     }
 
     private PlanStatus status() {

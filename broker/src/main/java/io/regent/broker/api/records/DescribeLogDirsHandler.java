@@ -4,6 +4,7 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.controller.link.transport.LogDirsFormat;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -55,7 +56,13 @@ public record DescribeLogDirsHandler(LogManager logs) implements RequestHandler 
                 .filter(dir -> !live.contains(dir))
                 .forEach(dir -> results.add(
                         new DescribeLogDirsResult().setLogDir(dir).setErrorCode(Errors.KAFKA_STORAGE_ERROR.code())));
-        request.reply(new DescribeLogDirsResponse(new DescribeLogDirsResponseData().setResults(results)));
+        var response = new DescribeLogDirsResponseData().setResults(results);
+        List<TopicPartition> damaged = held.stream()
+                .filter(one -> !one.isCopy && !one.log.damage().isSound())
+                .map(Held::partition)
+                .toList();
+        LogDirsFormat.addDamaged(response, body.version(), damaged);
+        request.reply(new DescribeLogDirsResponse(response));
     }
 
     private static Set<TopicPartition> partitions(DescribeLogDirsRequest body) {

@@ -1,6 +1,7 @@
 package io.regent.broker.api.routing;
 
 import io.regent.broker.network.Access;
+import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param warnings the same for faults that have affected no client lately
  * @param partitionWarnings warnings that name a partition. A client receives them among the other warnings
  * @param space the replicas whose disk is short of space
+ * @param damaged the damaged replicas. A client also receives them among the problems and warnings
  * @param controllerObstacles the codes of what keeps the node from taking over as the controller; absent from Kafka's
  *     brokers and from Regent 1.0.0
  * @param page the URL of the node's admin endpoint, if it has one and the client may describe the cluster
@@ -41,6 +43,7 @@ public record HealthReport(
         List<HealthFinding> warnings,
         List<PartitionWarning> partitionWarnings,
         ReplicaSpace space,
+        List<DamagedReplica> damaged,
         Optional<List<String>> controllerObstacles,
         Optional<String> page) {
     /** One of the {@link #controllerObstacles}. The others are codes of {@code regent check}. */
@@ -66,6 +69,7 @@ public record HealthReport(
         problems = List.copyOf(problems);
         warnings = List.copyOf(warnings);
         partitionWarnings = List.copyOf(partitionWarnings);
+        damaged = List.copyOf(damaged);
     }
 
     public HealthReport(boolean stalled, List<HealthFinding> obstacles) {
@@ -76,6 +80,7 @@ public record HealthReport(
                 List.of(),
                 List.of(),
                 ReplicaSpace.AMPLE,
+                List.of(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -103,6 +108,7 @@ public record HealthReport(
                 Stream.concat(warnings.stream(), moreWarnings.stream()).toList(),
                 partitionWarnings,
                 space,
+                damaged,
                 controllerObstacles,
                 page);
     }
@@ -119,28 +125,40 @@ public record HealthReport(
                 warnings,
                 Stream.concat(partitionWarnings.stream(), more).toList(),
                 space,
+                damaged,
                 controllerObstacles,
                 page);
     }
 
     public HealthReport withSpace(ReplicaSpace found) {
         return new HealthReport(
-                stalled, obstacles, problems, warnings, partitionWarnings, found, controllerObstacles, page);
+                stalled, obstacles, problems, warnings, partitionWarnings, found, damaged, controllerObstacles, page);
+    }
+
+    public HealthReport withDamaged(List<DamagedReplica> found) {
+        return new HealthReport(
+                stalled, obstacles, problems, warnings, partitionWarnings, space, found, controllerObstacles, page);
     }
 
     public HealthReport withControllerObstacles(Optional<List<String>> codes) {
-        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, space, codes, page);
+        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, space, damaged, codes, page);
     }
 
     public HealthReport withPage(Optional<String> url) {
         return new HealthReport(
-                stalled, obstacles, problems, warnings, partitionWarnings, space, controllerObstacles, url);
+                stalled, obstacles, problems, warnings, partitionWarnings, space, damaged, controllerObstacles, url);
     }
 
     /** Returns all findings. One that is both a problem and a warning appears once. */
     public List<HealthFinding> findings() {
         return Stream.concat(
-                        Stream.of(obstacles, problems, warnings).flatMap(List::stream),
+                        Stream.of(
+                                        obstacles,
+                                        problems,
+                                        warnings,
+                                        damageProblems(topic -> true),
+                                        damageWarnings(topic -> true))
+                                .flatMap(List::stream),
                         partitionWarnings.stream().map(PartitionWarning::finding))
                 .distinct()
                 .toList();
@@ -166,6 +184,7 @@ public record HealthReport(
                         all.stream().flatMap(finding -> finding.topics().stream()),
                         partitionWarnings.stream()
                                 .map(warning -> warning.partition().topic()),
+                        damaged.stream().map(replica -> replica.partition().topic()),
                         space.shortReplicas().stream().map(TopicPartition::topic))
                 .flatMap(names -> names)
                 .distinct()
@@ -183,15 +202,28 @@ public record HealthReport(
                         finding.topics().stream().filter(describable).toList())
                 .withClients(describesCluster ? finding.clients() : List.of());
         return new HealthReport(
-                stalled,
-                obstacles.stream().map(restricted).toList(),
-                problems.stream().map(restricted).toList(),
-                Stream.concat(warnings.stream().map(restricted), partitionWarningsOf(describable))
-                        .toList(),
-                List.of(),
-                space.ofTopics(describable),
-                controllerObstacles,
-                page.filter(url -> describesCluster));
+                        stalled,
+                        obstacles.stream().map(restricted).toList(),
+                        problems.stream().map(restricted).toList(),
+                        Stream.concat(warnings.stream().map(restricted), partitionWarningsOf(describable))
+                                .toList(),
+                        List.of(),
+                        space.ofTopics(describable),
+                        damaged.stream()
+                                .filter(replica ->
+                                        describable.test(replica.partition().topic()))
+                                .toList(),
+                        controllerObstacles,
+                        page.filter(url -> describesCluster))
+                .with(damageProblems(describable), damageWarnings(describable));
+    }
+
+    private List<HealthFinding> damageProblems(Predicate<String> describable) {
+        return DamagedReplica.findings(damaged, /* problems= */ true, describable);
+    }
+
+    private List<HealthFinding> damageWarnings(Predicate<String> describable) {
+        return DamagedReplica.findings(damaged, /* problems= */ false, describable);
     }
 
     private Stream<HealthFinding> partitionWarningsOf(Predicate<String> describable) {

@@ -2,6 +2,7 @@ package io.regent.broker.api.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
 import io.regent.common.Printable;
 import java.nio.ByteBuffer;
@@ -35,6 +36,7 @@ final class HealthTags {
     static final int TAG_OF_VALUES = 20_004;
     private static final int TAG_OF_CONTROLLER_OBSTACLES = 20_005;
     private static final int TAG_OF_PAGE = 20_006;
+    private static final int TAG_OF_DAMAGE = 20_007;
 
     private static final Type STRINGS = new ArrayOf(Type.STRING);
     private static final Schema FINDING = new Schema(
@@ -52,6 +54,14 @@ final class HealthTags {
             new Field("all_short", Type.BOOLEAN),
             new Field("short_replicas", new ArrayOf(REPLICA)));
 
+    private static final Schema DAMAGED = new Schema(
+            new Field("broker", Type.INT32),
+            new Field("topic", Type.STRING),
+            new Field("partition", Type.INT32),
+            new Field("offsets", STRINGS),
+            new Field("blocks_reads", Type.BOOLEAN));
+    private static final Schema DAMAGE = new Schema(new Field("replicas", new ArrayOf(DAMAGED)));
+
     private HealthTags() {}
 
     static void write(HealthReport report, ApiVersionsResponseData response) {
@@ -64,14 +74,12 @@ final class HealthTags {
                 .set("warnings", encode(report.warnings()))
                 .set("all_short", report.space().allShort())
                 .set("short_replicas", replicas);
-        ByteBuffer bytes = ByteBuffer.allocate(values.sizeOf());
-        values.writeTo(bytes);
         response.unknownTaggedFields()
                 .addAll(List.of(
                         asLines(report.stalled() ? TAG_OF_STALL : TAG_OF_PARTITIONS, report.obstacles()),
                         asLines(TAG_OF_PROBLEMS, report.problems()),
                         asLines(TAG_OF_WARNINGS, report.warnings()),
-                        new RawTaggedField(TAG_OF_VALUES, bytes.array())));
+                        asField(TAG_OF_VALUES, values)));
         report.controllerObstacles()
                 .ifPresent(codes -> response.unknownTaggedFields()
                         .add(new RawTaggedField(
@@ -80,10 +88,44 @@ final class HealthTags {
         report.page()
                 .ifPresent(url ->
                         response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_PAGE, url.getBytes(UTF_8))));
+        if (!report.damaged().isEmpty()) {
+            response.unknownTaggedFields().add(asField(TAG_OF_DAMAGE, encodeDamage(report.damaged())));
+        }
+    }
+
+    private static RawTaggedField asField(int tag, Struct values) {
+        ByteBuffer bytes = ByteBuffer.allocate(values.sizeOf());
+        values.writeTo(bytes);
+        return new RawTaggedField(tag, bytes.array());
+    }
+
+    private static Struct encodeDamage(List<DamagedReplica> damaged) {
+        Object[] replicas = damaged.stream()
+                .map(each -> new Struct(DAMAGED)
+                        .set("broker", each.brokerId())
+                        .set("topic", each.partition().topic())
+                        .set("partition", each.partition().partition())
+                        .set("offsets", each.offsets().toArray())
+                        .set("blocks_reads", each.blocksReads()))
+                .toArray();
+        return new Struct(DAMAGE).set("replicas", replicas);
+    }
+
+    private static List<DamagedReplica> readDamage(ApiVersionsResponseData response) {
+        return field(response, TAG_OF_DAMAGE).stream()
+                .flatMap(bytes -> structs(DAMAGE.read(ByteBuffer.wrap(bytes)), "replicas"))
+                .map(each -> new DamagedReplica(
+                        each.getInt("broker"),
+                        new TopicPartition(each.getString("topic"), each.getInt("partition")),
+                        strings(each, "offsets"),
+                        each.getBoolean("blocks_reads")))
+                .toList();
     }
 
     static HealthReport read(ApiVersionsResponseData response) {
-        return readFindings(response).withPage(field(response, TAG_OF_PAGE).map(url -> new String(url, UTF_8)));
+        return readFindings(response)
+                .withDamaged(readDamage(response))
+                .withPage(field(response, TAG_OF_PAGE).map(url -> new String(url, UTF_8)));
     }
 
     private static HealthReport readFindings(ApiVersionsResponseData response) {

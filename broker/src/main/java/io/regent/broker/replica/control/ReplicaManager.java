@@ -6,6 +6,7 @@ import io.regent.broker.log.directory.LogDirFailureListener;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.replica.DamagedReplicas;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -80,6 +81,7 @@ public final class ReplicaManager implements AutoCloseable {
     private final LeadershipListeners leadershipListeners = new LeadershipListeners();
     private final ControlRequestProcessor control;
     private final Successions successions;
+    private final DamagedReplicas damaged;
     private final Appends appends;
     private final Fetches fetches;
     private final OffsetQueries offsets;
@@ -123,6 +125,7 @@ public final class ReplicaManager implements AutoCloseable {
                 logDirMover,
                 leadershipListeners);
         this.successions = new Successions(partitions, context.operations(), fetches.awaitedFollowers()::endWaits);
+        this.damaged = new DamagedReplicas(context, partitions, successions, scheduler);
         this.offsets = new OffsetQueries(partitions);
         this.recordDeletion = new RecordDeletion(partitions, context.operations(), logs);
     }
@@ -304,6 +307,10 @@ public final class ReplicaManager implements AutoCloseable {
         return successions;
     }
 
+    public DamagedReplicas damaged() {
+        return damaged;
+    }
+
     public Appends appends() {
         return appends;
     }
@@ -360,6 +367,7 @@ public final class ReplicaManager implements AutoCloseable {
     public void close() throws Exception {
         tasks.forEach(task -> task.cancel(false));
         cutOff.stop();
+        damaged.close();
         fetchers.close();
         spares.close();
         survey.close();

@@ -48,14 +48,15 @@ record FetchState(
         return leaderEpoch == target.leaderEpoch() && topicId.equals(target.topicId());
     }
 
-    FollowerSession.Position position(long logStartOffset, boolean isShort) {
+    FollowerSession.Position position(long logStartOffset, boolean isShort, boolean isDamaged) {
         return new FollowerSession.Position(
                 topicId.orElse(Uuid.ZERO_UUID),
                 leaderEpoch,
                 offset,
                 lastFetchedEpoch.orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH),
                 logStartOffset,
-                isShort);
+                isShort,
+                isDamaged);
     }
 
     /** Whether the leader has, or may have, records that consumers see and this follower lacks. */

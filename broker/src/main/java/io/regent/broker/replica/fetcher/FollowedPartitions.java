@@ -97,6 +97,7 @@ final class FollowedPartitions {
     /** Whether each disk was short of space when its partitions were last reported to the leader. */
     private final Map<DiskSpace, Boolean> reportedShort = new HashMap<>();
 
+    private long reportedDamageChanges;
     private long added;
     private long logStartsDueMs;
 
@@ -160,7 +161,9 @@ final class FollowedPartitions {
         }
         boolean spaceChanged =
                 reportedShort.entrySet().removeIf(disk -> disk.getKey().is(SpaceLevel.SHORT) != disk.getValue());
-        if (spaceChanged || nowMs >= logStartsDueMs) {
+        long damageChanges = logs.damageChanges();
+        if (spaceChanged || damageChanges != reportedDamageChanges || nowMs >= logStartsDueMs) {
+            reportedDamageChanges = damageChanges;
             logStartsDueMs = nowMs + LOG_START_CHECK_MS;
             List.copyOf(all.values()).stream()
                     .filter(each -> isRunning(each) && !throttled.contains(each))
@@ -258,7 +261,10 @@ final class FollowedPartitions {
                 var unused = logs.saveLogStart(log.get());
             }
             boolean isShort = reportedShort.computeIfAbsent(log.get().space(), disk -> disk.is(SpaceLevel.SHORT));
-            session.want(followed.replica.topicPartition(), followed.state.position(savedStart, isShort));
+            session.want(
+                    followed.replica.topicPartition(),
+                    followed.state.position(
+                            savedStart, isShort, !log.get().damage().isSound()));
         } else {
             remove(followed.replica.topicPartition());
         }

@@ -37,7 +37,13 @@ final class FollowerSession {
      * @param isShort whether the log's disk is short of space
      */
     record Position(
-            Uuid topicId, int leaderEpoch, long offset, int lastFetchedEpoch, long logStartOffset, boolean isShort) {}
+            Uuid topicId,
+            int leaderEpoch,
+            long offset,
+            int lastFetchedEpoch,
+            long logStartOffset,
+            boolean isShort,
+            boolean isDamaged) {}
 
     /** The part of a response for one partition. */
     record Fetched(TopicPartition partition, PartitionData data) {}
@@ -188,10 +194,11 @@ final class FollowerSession {
                 || !topics.getLast().topic().equals(name.topic())) {
             topics.add(new FetchTopic().setTopicId(name.topicId()).setTopic(name.topic()));
         }
+        FetchPartition tagged = ShortageTags.SHORT.addIf(position.isShort(), new FetchPartition());
         topics.getLast()
                 .partitions()
-                .add(ShortageTags.SHORT
-                        .addIf(position.isShort(), new FetchPartition())
+                .add(ShortageTags.DAMAGED
+                        .addIf(position.isDamaged(), tagged)
                         .setPartition(name.partition())
                         .setCurrentLeaderEpoch(position.leaderEpoch())
                         .setFetchOffset(position.offset())

@@ -196,6 +196,7 @@ public final class FetchSet {
                 epoch(named.currentLeaderEpoch()),
                 epoch(named.lastFetchedEpoch()));
         slot.isShort = ShortageTags.SHORT.in(named).isPresent();
+        slot.isDamaged = ShortageTags.DAMAGED.in(named).isPresent();
         due.mark(slot);
     }
 
@@ -317,7 +318,7 @@ public final class FetchSet {
             var limits = new PartitionReader.Limits(maxBytes, bytes == 0 && !params.hardMaxBytesLimit());
             FetchReader.Read read = fetches.reader.read(params, slot.id, wanted, limits, nowMs, idle);
             if (params.isFromFollower() && read.view() != null) {
-                boolean needed = read.view().partition().reportSpace(params.replicaId, slot.isShort);
+                boolean needed = read.view().partition().reportStorage(params.replicaId, slot.isShort, slot.isDamaged);
                 ShortageTags.NEEDED.addIf(needed, read.data());
             }
             slot.take(read, params);

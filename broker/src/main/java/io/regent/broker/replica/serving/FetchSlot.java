@@ -37,6 +37,9 @@ final class FetchSlot implements FetchWatchers.Watcher {
     /** Whether the follower has reported that its disk is short of space. */
     boolean isShort;
 
+    /** Whether the follower has reported that its log is damaged. */
+    boolean isDamaged;
+
     /** Slots are read in ascending order of this. */
     long rank;
 

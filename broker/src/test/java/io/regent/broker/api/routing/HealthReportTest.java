@@ -8,6 +8,7 @@ import io.regent.broker.FakeAuthorizer;
 import io.regent.broker.budget.Creator;
 import io.regent.broker.budget.RecentCreators;
 import io.regent.broker.network.Access;
+import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
 import java.net.InetAddress;
 import java.util.List;
@@ -82,6 +83,22 @@ class HealthReportTest {
                 .last()
                 .asString()
                 .contains("40 not shown");
+    }
+
+    @Test
+    void damageThatAClientMayNotDescribeIsOnlyCounted() {
+        var orders = new DamagedReplica(1, new TopicPartition("orders", 0), List.of("5-9", "20-20"), false);
+        var secret = new DamagedReplica(1, new TopicPartition("secret", 0), List.of("1-1"), true);
+        ApiVersionsResponseData response = new ApiVersionsResponseData();
+        HealthReport.NONE
+                .withDamaged(List.of(secret, orders))
+                .addTo(response, new Access(Optional.of(new DescribesOrders()), null));
+
+        HealthReport report = HealthReport.in(response);
+        assertThat(report.damaged()).containsExactly(orders);
+        assertThat(report.toString()).doesNotContain("secret");
+        assertThat(sentences(report.warnings())).singleElement().asString().contains("orders-0:5-9,orders-0:20-20");
+        assertThat(sentences(report.problems())).singleElement().asString().contains("1 of its replicas");
     }
 
     @Test

@@ -230,7 +230,7 @@ class HandoverHoldTest {
         assertThat(write().waits()).as("a write is held before the first fetch").isEqualTo(holdsWrites);
 
         follow(broker, 2, 0);
-        partition.reportSpace(2, true);
+        partition.reportStorage(2, true, false);
         assertThat(ask(5, 2)).isEqualTo(UNFIT);
         assertThat(write().errors()).containsExactly(NONE);
 
@@ -244,9 +244,17 @@ class HandoverHoldTest {
         write();
         follow(broker, 2, wasReady ? 1 : 0);
         ask(1, 2);
-        partition.reportSpace(2, true);
+        partition.reportStorage(2, true, false);
         assertThat(ask(1, 2)).isEqualTo(UNFIT);
         assertThat(write().waits()).isEqualTo(wasReady);
+    }
+
+    @Test
+    void aDamagedSuccessorIsUnfitUnlessItIsTheLastChoice() {
+        partition.reportStorage(2, false, true);
+        assertThat(ask(1, 2)).isEqualTo(UNFIT);
+        assertThat(write().errors()).containsExactly(NONE);
+        assertThat(ask(ID, new Successor(1, 2, true))).isEqualTo(BEHIND);
     }
 
     @Test

@@ -159,7 +159,7 @@ class ReplicationTest {
         one.leaderAndIsr(state(1, 1, 10, List.of(1, 2)).setReplicas(List.of(1, 2)));
         append(one, "a");
         useUpMostOfTheReserve(one);
-        one.replicas.partitions().require(PARTITION).reportSpace(2, false);
+        one.replicas.partitions().require(PARTITION).reportStorage(2, false, false);
         assertThat(one.controller.waiting())
                 .as("while the follower lacks a record")
                 .isZero();

@@ -63,6 +63,7 @@ class FollowerSessionTest {
                                             each.fetchOffset(),
                                             each.lastFetchedEpoch(),
                                             each.logStartOffset(),
+                                            false,
                                             false))));
             request.forgottenTopicsData()
                     .forEach(topic -> topic.partitions()
@@ -89,7 +90,7 @@ class FollowerSessionTest {
     }
 
     private static Position at(long offset) {
-        return new Position(ID, 1, offset, 1, 0, false);
+        return new Position(ID, 1, offset, 1, 0, false, false);
     }
 
     /** @return the partitions that the request listed */
@@ -110,7 +111,7 @@ class FollowerSessionTest {
         assertThat(fetch()).isEmpty();
 
         session.want(orders(4), at(1));
-        session.want(orders(5), new Position(ID, 1, 0, 1, 9, false));
+        session.want(orders(5), new Position(ID, 1, 0, 1, 9, false, false));
 
         assertThat(fetch()).containsExactly(4, 5);
     }
@@ -187,8 +188,8 @@ class FollowerSessionTest {
             return;
         }
         Uuid id = random.nextInt(40) == 0 ? Uuid.ZERO_UUID : new Uuid(topic + 1, random.nextInt(2));
-        Position position =
-                new Position(id, random.nextInt(2), random.nextInt(4), random.nextInt(2) - 1, random.nextInt(2), false);
+        Position position = new Position(
+                id, random.nextInt(2), random.nextInt(4), random.nextInt(2) - 1, random.nextInt(2), false, false);
         wanted.put(partition, position);
         session.want(partition, position);
     }
@@ -200,7 +201,14 @@ class FollowerSessionTest {
             Uuid id = named ? Uuid.ZERO_UUID : at.topicId();
             sent.put(
                     new Name(id, named ? partition.topic() : "", partition.partition()),
-                    new Position(id, at.leaderEpoch(), at.offset(), at.lastFetchedEpoch(), at.logStartOffset(), false));
+                    new Position(
+                            id,
+                            at.leaderEpoch(),
+                            at.offset(),
+                            at.lastFetchedEpoch(),
+                            at.logStartOffset(),
+                            false,
+                            false));
         });
         return sent;
     }

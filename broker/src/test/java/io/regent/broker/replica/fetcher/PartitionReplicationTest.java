@@ -15,8 +15,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.Rejoin.Progress;
+import io.regent.broker.replica.ShortageTags;
 import io.regent.broker.replica.control.PeerServer;
 import io.regent.broker.replica.control.TestBroker;
 import java.nio.ByteBuffer;
@@ -267,6 +269,34 @@ class PartitionReplicationTest {
         follower.scheduler.advance(0);
         followed.prepare(10_001);
         assertThat(reportedLogStart(session)).isEqualTo(2);
+    }
+
+    @Test
+    void anIdleFollowerReportsDamageAndItsEndWithItsNextFetch() {
+        FollowerSession session = new FollowerSession(1_000);
+        FollowedPartitions followed = new FollowedPartitions(
+                session, replication, follower.context.throttles(), follower.context.logs(), follower.context.time());
+        followed.add(partition, new FetchTarget(Optional.empty(), 1, EPOCH, partition.topicId(), true), 1);
+        followed.prepare(0);
+        followed.apply(new FollowerSession.Fetched(PARTITION, answer(batch(0, EPOCH, "a"))));
+        PartitionLog log = partition.log().orElseThrow();
+        var range = new DamagedRange(DamagedRange.Kind.EPOCH, 0, 0, (int) log.sizeInBytes(), 0, 1, "is damaged");
+
+        log.damage()
+                .note(log.store().segments().get(0).orElseThrow(), log.store().changes(), range);
+        assertThat(reportsDamage(followed, session)).isTrue();
+
+        log.damage().forget(range);
+        assertThat(reportsDamage(followed, session)).isFalse();
+    }
+
+    private boolean reportsDamage(FollowedPartitions followed, FollowerSession session) {
+        follower.scheduler.advance(0);
+        followed.prepare(1);
+        var topic = session.nextRequest(FollowerSession.LAST_VERSION_WITH_NAMES)
+                .topics()
+                .getFirst();
+        return ShortageTags.DAMAGED.in(topic.partitions().getFirst()).isPresent();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * What brokers still lack after their maintenance. All lists are sorted. Pure.
@@ -21,17 +22,23 @@ import java.util.Set;
  * @param leaderless partitions in which nobody can catch up; they are not waited for
  * @param shortOfSpace partitions that one of the brokers has not joined or does not lead, and whose disk there is short
  *     of space. Such a replica would hand the leadership back, so that is not waited for
+ * @param damaged partitions that one of the brokers does not lead because its log is damaged; they are not waited for
  */
 public record Recovery(
         List<Integer> notLive,
         List<PartitionId> notInSync,
         List<PartitionId> notLeading,
         List<PartitionId> leaderless,
-        List<PartitionId> shortOfSpace) {
+        List<PartitionId> shortOfSpace,
+        List<PartitionId> damaged) {
 
     /** @param isKnownCurrent whether the active controller keeps {@link ClusterImage#knownBrokers} */
     public static Recovery of(
-            Set<Integer> brokers, ClusterImage image, boolean isKnownCurrent, RestartCheck.Space space) {
+            Set<Integer> brokers,
+            ClusterImage image,
+            boolean isKnownCurrent,
+            RestartCheck.Space space,
+            BiPredicate<Integer, PartitionId> isDamaged) {
         // Until the controller has handled a restart, the ISRs describe the former process.
         List<Integer> notLive = brokers.stream()
                 .sorted()
@@ -44,6 +51,7 @@ public record Recovery(
         List<PartitionId> notLeading = new ArrayList<>();
         List<PartitionId> leaderless = new ArrayList<>();
         List<PartitionId> shortOfSpace = new ArrayList<>();
+        List<PartitionId> damaged = new ArrayList<>();
         for (PartitionId partition : RestartCheck.partitionsOn(brokers, image)) {
             Assignment assignment = image.assignment(partition);
             PartitionState state = image.state(partition);
@@ -60,10 +68,14 @@ public record Recovery(
             } else if (!assignment.isReassigning()
                     && brokers.contains(assignment.preferredLeader())
                     && state.leader() != assignment.preferredLeader()) {
-                (space.isShort(assignment.preferredLeader(), partition) ? shortOfSpace : notLeading).add(partition);
+                if (space.isShort(assignment.preferredLeader(), partition)) {
+                    shortOfSpace.add(partition);
+                } else {
+                    (isDamaged.test(assignment.preferredLeader(), partition) ? damaged : notLeading).add(partition);
+                }
             }
         }
-        return new Recovery(notLive, notInSync, notLeading, leaderless, shortOfSpace);
+        return new Recovery(notLive, notInSync, notLeading, leaderless, shortOfSpace, damaged);
     }
 
     public boolean isInSync() {

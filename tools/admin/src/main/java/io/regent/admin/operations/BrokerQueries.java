@@ -11,7 +11,7 @@ import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.health.HealthReports;
 import io.regent.admin.reading.Disks;
-import io.regent.broker.api.routing.ReplicaSpace;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.controller.port.Right;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;
@@ -92,11 +92,10 @@ public final class BrokerQueries {
     ClusterSpace space() {
         var pending = Maps.toMap(
                 brokers.keySet(),
-                id -> Background.start(() -> HealthReports.read(
-                                        address(requireEndpoint(brokers.get(id))), settings, SPACE_TIMEOUT)
-                                .space())
+                id -> Background.start(() ->
+                                HealthReports.read(address(requireEndpoint(brokers.get(id))), settings, SPACE_TIMEOUT))
                         .orTimeout(SPACE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-        Responses<ReplicaSpace> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
+        Responses<HealthReport> responses = new Responses<>(new TreeMap<>(), new TreeMap<>());
         pending.forEach((id, response) -> Background.failureOf(response)
                 .ifPresentOrElse(
                         reason -> responses.failures().put(id, reason),

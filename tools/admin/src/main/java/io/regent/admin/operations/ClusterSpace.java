@@ -2,6 +2,7 @@ package io.regent.admin.operations;
 
 import com.google.common.collect.Maps;
 import io.regent.admin.output.Output;
+import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.api.routing.ReplicaSpace;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.metadata.PartitionId;
@@ -11,20 +12,29 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The replicas that brokers report as short of disk space. A broker that reports nothing, like Kafka's, has room. Pure.
+ * The replicas that brokers report as short of disk space or damaged. A broker that reports nothing, like Kafka's, has
+ * room. Pure.
  */
-public record ClusterSpace(BrokerQueries.Responses<ReplicaSpace> reports) implements RestartCheck.Space {
+public record ClusterSpace(BrokerQueries.Responses<HealthReport> reports) implements RestartCheck.Space {
     @Override
     public boolean isShort(int brokerId, PartitionId partition) {
         return reports.values()
-                .getOrDefault(brokerId, ReplicaSpace.AMPLE)
+                .getOrDefault(brokerId, HealthReport.NONE)
+                .space()
                 .isShort(new TopicPartition(partition.topic(), partition.partition()));
+    }
+
+    public boolean isDamaged(int brokerId, PartitionId partition) {
+        TopicPartition id = new TopicPartition(partition.topic(), partition.partition());
+        return reports.values().getOrDefault(brokerId, HealthReport.NONE).damaged().stream()
+                .anyMatch(replica -> replica.partition().equals(id));
     }
 
     /** Names the brokers that are short or did not respond, if there are any. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        Set<Integer> lacking = Maps.filterValues(reports.values(), space -> !space.equals(ReplicaSpace.AMPLE))
+        Set<Integer> lacking = Maps.filterValues(
+                        reports.values(), report -> !report.space().equals(ReplicaSpace.AMPLE))
                 .keySet();
         if (!lacking.isEmpty()) {
             lines.add("Short of disk space: " + Output.brokers(lacking)

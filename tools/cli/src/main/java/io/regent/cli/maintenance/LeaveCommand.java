@@ -145,7 +145,8 @@ final class LeaveCommand implements Callable<Integer> {
                 ids,
                 image,
                 image.storesHistory() && stored.controllerKind() == OperationZnodes.ControllerKind.REGENT,
-                (id, partition) -> image.isLive(id) && space.get().isShort(id, partition));
+                (id, partition) -> image.isLive(id) && space.get().isShort(id, partition),
+                (id, partition) -> image.isLive(id) && space.get().isDamaged(id, partition));
         if (!recovery.isComplete()) {
             progress.update("Waiting for " + recovery.missing());
         }
@@ -180,12 +181,13 @@ final class LeaveCommand implements Callable<Integer> {
             section(lines, "Not in sync", recovery.notInSync());
             section(lines, "Not led by the preferred leader", recovery.notLeading());
         } else if (!returning.isEmpty()) {
-            lines.add((recovery.shortOfSpace().isEmpty()
+            lines.add((recovery.shortOfSpace().isEmpty() && recovery.damaged().isEmpty()
                             ? "Out of maintenance, in sync and leading again: "
                             : "Out of maintenance and in sync: ")
                     + Output.brokers(returning) + ".");
         }
         section(lines, "Held back by a disk that is short of space", recovery.shortOfSpace());
+        section(lines, "Held back by a damaged log", recovery.damaged());
         section(lines, "Without a leader", recovery.leaderless());
         return lines;
     }
@@ -205,6 +207,7 @@ final class LeaveCommand implements Callable<Integer> {
                 .with("notInSync", Output.partitions(recovery.notInSync()))
                 .with("notLeading", Output.partitions(recovery.notLeading()))
                 .with("shortOfSpace", Output.partitions(recovery.shortOfSpace()))
+                .with("damaged", Output.partitions(recovery.damaged()))
                 .with("leaderless", Output.partitions(recovery.leaderless()));
     }
 }

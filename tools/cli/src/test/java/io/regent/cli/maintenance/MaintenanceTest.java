@@ -136,7 +136,12 @@ class MaintenanceTest {
         SETTINGS.put(id, settings);
         cluster.start(id);
         await().atMost(CommandCluster.TIMEOUT)
-                .until(() -> Recovery.of(Set.of(id), cluster.operated().image(), true, (broker, partition) -> false)
+                .until(() -> Recovery.of(
+                                Set.of(id),
+                                cluster.operated().image(),
+                                true,
+                                (broker, partition) -> false,
+                                (broker, partition) -> false)
                         .isInSync());
     }
 

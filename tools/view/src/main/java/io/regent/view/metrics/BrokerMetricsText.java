@@ -2,6 +2,7 @@ package io.regent.view.metrics;
 
 import io.regent.admin.reading.ClusterReadings;
 import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.replica.DamagedReplica;
 import io.regent.view.metrics.Exposition.MetricType;
 import java.io.IOException;
 import java.util.List;
@@ -36,14 +37,36 @@ public final class BrokerMetricsText {
         sensors.addTo(all);
         JvmMetrics.addTo(all);
         GroupLagMetrics.addTo(all, readings.ownGroups());
-        addFindings(all);
+        HealthReport report = health.get();
+        addFindings(all, report);
+        addDamage(all, report.damaged());
         all.writeTo(out);
     }
 
-    private void addFindings(Exposition all) {
+    /** A node without damage has one series of 0, so that the metric always exists. */
+    static void addDamage(Exposition all, List<DamagedReplica> damaged) {
+        if (damaged.isEmpty()) {
+            addRange(all, "", "", "", 0);
+        }
+        damaged.stream().limit(DamagedReplica.MAX_NAMED).forEach(replica -> {
+            String level = replica.blocksReads() ? "problem" : "warning";
+            replica.ranges().forEach(range -> addRange(all, Integer.toString(replica.brokerId()), range, level, 1));
+        });
+    }
+
+    private static void addRange(Exposition all, String broker, String range, String level, int value) {
+        all.add(
+                "regent_log_damage",
+                MetricType.GAUGE,
+                "Damaged ranges of offsets on this broker",
+                Exposition.labels(new TreeMap<>(Map.of("broker", broker, "range", range, "level", level))),
+                value);
+    }
+
+    private static void addFindings(Exposition all, HealthReport report) {
         Map<String, Integer> counts = new TreeMap<>();
         PERMANENT_CODES.forEach(code -> counts.put(code, 0));
-        health.get().findings().forEach(finding -> counts.merge(finding.code(), 1, Integer::sum));
+        report.findings().forEach(finding -> counts.merge(finding.code(), 1, Integer::sum));
         counts.forEach((code, count) -> all.add(
                 "regent_health_findings",
                 MetricType.GAUGE,

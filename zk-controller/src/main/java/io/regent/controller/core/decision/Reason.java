@@ -15,7 +15,7 @@ public enum Reason {
     LEADER_REGISTERED("the leader has registered again: bumped the leader epoch so that followers fetch from it"),
     PREFERRED("elected the preferred replica"),
     MAINTENANCE("the leader is in maintenance: elected another replica in the ISR"),
-    RESIGNED("the leader's disk is short of space: elected a replica in the ISR that has room"),
+    RESIGNED("the leader is short of disk space or has a damaged log: elected a replica in the ISR that it named"),
     CONTROLLED_SHUTDOWN("controlled shutdown: the broker gives up leadership and leaves the ISR"),
     REASSIGNING("a reassignment is in progress"),
     REASSIGNED("the reassignment is complete: dropped the removed replicas"),

@@ -14,6 +14,7 @@ import java.util.TreeMap;
  * What a step of a plan knows besides the image: whatever takes a clock or a query. Immutable.
  *
  * @param disks the last report of each broker that has responded, on the moves in progress
+ * @param unheard the brokers whose first query has neither succeeded nor failed yet
  * @param lagging the brokers that a leader has recently removed from an ISR, each with the last such partition
  * @param stalled the partitions whose new replicas have not gained on their leader for a while
  * @param unfit the partitions whose leaders have called the preferred replica unfit
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  */
 public record PlanReadings(
         Map<Integer, BrokerDisks> disks,
+        Set<Integer> unheard,
         SortedMap<Integer, PartitionId> lagging,
         Set<PartitionId> stalled,
         Set<PartitionId> unfit,
@@ -28,9 +30,15 @@ public record PlanReadings(
 
     public PlanReadings {
         disks = Map.copyOf(disks);
+        unheard = Set.copyOf(unheard);
         lagging = Collections.unmodifiableSortedMap(new TreeMap<>(lagging));
         stalled = Set.copyOf(stalled);
         unfit = Set.copyOf(unfit);
+    }
+
+    /** Whether the broker has reported damage in its log. Kafka's brokers never do. */
+    public boolean isDamaged(int brokerId, PartitionId partition) {
+        return disks.containsKey(brokerId) && disks.get(brokerId).damaged().contains(partition);
     }
 
     /** The size of a broker's log; empty if it has not reported one. */

@@ -101,7 +101,7 @@ public record Handovers(ControllerSettings settings, Term term) {
         for (LeaderProposal refused : event.refused()) {
             if (cause.electsPreferred()) {
                 builder.warnOfPartition("skipping the preferred leader election of " + refused.partition() + ": broker "
-                        + refused.successor() + " is short of disk space");
+                        + refused.successor() + " is short of disk space, or has a damaged log");
             } else {
                 Set<Integer> unfit = PlannedChanges.union(refused.unfit(), Set.of(refused.successor()));
                 changes.propose(refused.partition(), unready, unfit)

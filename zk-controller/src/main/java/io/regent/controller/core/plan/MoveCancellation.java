@@ -1,6 +1,7 @@
 package io.regent.controller.core.plan;
 
 import io.regent.controller.core.event.Outcome;
+import io.regent.controller.core.event.PlanReadings;
 import io.regent.controller.core.reassignment.Reassigner;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * a move continues if it can end. If the move is stuck, the copy is kept and the plan does not wait for the move. Used
  * by one thread, for one step.
  */
-record MoveCancellation(ClusterImage now, PlanHead head, Reassigner reassigner) {
+record MoveCancellation(ClusterImage now, PlanHead head, PlanReadings readings, Reassigner reassigner) {
 
     sealed interface Result {}
 
@@ -28,6 +29,12 @@ record MoveCancellation(ClusterImage now, PlanHead head, Reassigner reassigner) 
         boolean mayWait = !isForced && !MoveState.isStuck(partition, now);
         if (!reassigner.isCancellable(partition)) {
             return mayWait ? new Continues(Optional.empty()) : leave(partition);
+        }
+        if (!isForced && SoundCopies.needsNewCopy(partition, now, readings)) {
+            return mayWait
+                    ? new Continues(Optional.of(
+                            "cancelling it would leave only damaged replicas (cancel --force overrides this)"))
+                    : leave(partition);
         }
         Optional<String> refusal =
                 isForced ? revert(partition) : whyNotRevert(partition).or(() -> revert(partition));

@@ -146,6 +146,9 @@ final class MoveSlots {
      */
     void take(Move move) {
         active++;
+        if (SoundCopies.isStoppedByDamage(move, now, readings)) {
+            return;
+        }
         PartitionState state = now.state(move.partition());
         move.added().without(state.isr()).stream()
                 .filter(id -> state.hasLeader() && now.isReplicaOnline(id, move.partition()))

@@ -119,6 +119,9 @@ final class PlanStatusBuilder {
         if (lagging.isEmpty()) {
             return "the removed replicas " + move.removed() + " have not confirmed that they have stopped";
         }
+        if (SoundCopies.isStoppedByDamage(move, now, readings)) {
+            return "the copy cannot pass the damaged records of its leader; see regent health";
+        }
         return move.from().containsAll(lagging)
                 ? "the old replica on broker " + lagging.get(0) + " is not in sync"
                 : STALLED;

@@ -297,8 +297,9 @@ final class PlanStep {
         } else if (copies) {
             slots.obstacle(move).ifPresentOrElse(reason -> report.waiting(move, reason), () -> prepare(index));
         } else {
-            begunWithoutCopy++;
             begin(index);
+            // A move that waits for a repair must not use up the turns of the others.
+            begunWithoutCopy += damageObstacle(move).isEmpty() ? 1 : 0;
         }
     }
 
@@ -332,12 +333,21 @@ final class PlanStep {
 
     private void begin(int index) {
         Move move = moves.get(index);
+        Optional<String> obstacle = damageObstacle(move);
+        if (obstacle.isPresent()) {
+            postpone(index, obstacle.get());
+            return;
+        }
         Outcome outcome = reassigner.alter(move.partition(), Optional.of(move.to()));
         if (outcome.isOk()) {
             keepRunning(index, Optional.empty());
         } else {
             postpone(index, outcome.message());
         }
+    }
+
+    private Optional<String> damageObstacle(Move move) {
+        return SoundCopies.whyNotKeepOnly(move.partition(), move.to(), now, readings);
     }
 
     private void keepRunning(int index, Optional<String> obstacle) {
@@ -347,7 +357,7 @@ final class PlanStep {
     }
 
     private void cancel(int index) {
-        switch (new MoveCancellation(now, head, reassigner)
+        switch (new MoveCancellation(now, head, readings, reassigner)
                 .cancel(moves.get(index).partition())) {
             case MoveCancellation.Ended(Optional<String> note) -> {
                 note.ifPresent(report::note);

@@ -65,7 +65,7 @@ public final class DiskQueries {
                 .filter(directory -> directory.errorCode() == Errors.NONE.code() && directory.totalBytes() > 0)
                 .map(directory -> new BrokerDisks.Volume(directory.totalBytes(), directory.usableBytes()))
                 .toList();
-        return new BrokerDisks(LogDirsFormat.sizes(response), volumes);
+        return new BrokerDisks(LogDirsFormat.sizes(response), volumes, LogDirsFormat.damaged(response));
     }
 
     private final class Link implements BrokerConnection.Listener {

@@ -1,21 +1,61 @@
 package io.regent.controller.link.transport;
 
 import io.regent.metadata.PartitionId;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.ArrayOf;
+import org.apache.kafka.common.protocol.types.Field;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.protocol.types.Schema;
+import org.apache.kafka.common.protocol.types.Struct;
+import org.apache.kafka.common.protocol.types.Type;
 
 /** Builds DescribeLogDirs requests, and reads their responses. Pure functions. */
 public final class LogDirsFormat {
+    /** The tagged field of a response that lists the broker's damaged logs. It is absent if there are none. */
+    private static final int TAG_OF_DAMAGE = 20_310;
+
+    private static final short FIRST_WITH_TAGS = 2;
+    private static final Schema PARTITION =
+            new Schema(new Field("topic", Type.STRING), new Field("partition", Type.INT32));
+    private static final Type PARTITIONS = new ArrayOf(PARTITION);
+
     private LogDirsFormat() {}
+
+    /** Adds the partitions whose logs are damaged, if the response's version can carry them. */
+    public static void addDamaged(DescribeLogDirsResponseData response, short version, List<TopicPartition> damaged) {
+        if (version >= FIRST_WITH_TAGS && !damaged.isEmpty()) {
+            Object[] entries = damaged.stream()
+                    .map(id -> new Struct(PARTITION).set("topic", id.topic()).set("partition", id.partition()))
+                    .toArray();
+            ByteBuffer bytes = ByteBuffer.allocate(PARTITIONS.sizeOf(entries));
+            PARTITIONS.write(bytes, entries);
+            response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_DAMAGE, bytes.array()));
+        }
+    }
+
+    static Set<PartitionId> damaged(DescribeLogDirsResponseData response) {
+        return response.unknownTaggedFields().stream()
+                .filter(field -> field.tag() == TAG_OF_DAMAGE)
+                .flatMap(field -> Arrays.stream((Object[]) PARTITIONS.read(ByteBuffer.wrap(field.data()))))
+                .map(Struct.class::cast)
+                .map(id -> new PartitionId(id.getString("topic"), id.getInt("partition")))
+                .collect(Collectors.toSet());
+    }
 
     /** @param partitions the partitions whose sizes are wanted; empty for all */
     public static DescribeLogDirsRequestData request(Optional<List<PartitionId>> partitions) {

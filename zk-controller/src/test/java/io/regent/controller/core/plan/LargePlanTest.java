@@ -73,7 +73,10 @@ class LargePlanTest {
                 .step(
                         image,
                         new Event.PlanStepDue(
-                                "p", moves, new PlanReadings(Map.of(), new TreeMap<>(), Set.of(), Set.of(), 0), number))
+                                "p",
+                                moves,
+                                new PlanReadings(Map.of(), Set.of(), new TreeMap<>(), Set.of(), Set.of(), 0),
+                                number))
                 .image();
         return image.operations().progress();
     }

@@ -34,6 +34,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,6 +69,7 @@ public final class LogManager implements AutoCloseable {
     private final LogEnvironment environment;
     private final LogDirectories directories;
     private final DiskStalls stalls;
+    private final AtomicLong damageChanges = new AtomicLong();
     private final DiskReserve reserve;
     private final LogPlacement placement = new LogPlacement();
     private final LogMoves moves;
@@ -109,6 +111,7 @@ public final class LogManager implements AutoCloseable {
                 settings.producers().toManagerConfig(),
                 refusals);
         this.directories = new LogDirectories(settings.logDirs(), environment);
+        environment.damageListeners().add(partition -> damageChanges.incrementAndGet());
         this.stalls = new DiskStalls(directories, environment);
         this.reserve = new DiskReserve(this, directories, environment);
         this.housekeeping = new LogHousekeeping(this, directories, environment, settings);
@@ -122,6 +125,11 @@ public final class LogManager implements AutoCloseable {
      */
     public void addDamageListener(Consumer<TopicPartition> listener) {
         environment.damageListeners().add(listener);
+    }
+
+    /** A number that rises whenever the damage listeners are told, for callers that poll. */
+    public long damageChanges() {
+        return damageChanges.get();
     }
 
     public ProducerBudget producerBudget() {

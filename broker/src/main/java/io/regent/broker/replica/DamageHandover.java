@@ -1,0 +1,135 @@
+package io.regent.broker.replica;
+
+import io.regent.controller.port.HandoverQuestion;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.utils.ExponentialBackoff;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes one damaged replica resign whenever it leads, in favour of a sound member of the ISR. It exists for as long as
+ * the damage. One thread at a time calls {@link #step}, and any may call {@link #staysLeader}.
+ *
+ * <p>An attempt holds writes with acks=1 back, waits until a successor has all such records, and then resigns with an
+ * unchanged ISR. It succeeds with the end of the leader epoch. It fails if no successor catches up, or if the
+ * controller elects none. The held writes are then appended, and the next attempt follows after a pause.
+ */
+final class DamageHandover {
+    private static final Logger LOG = LoggerFactory.getLogger(DamageHandover.class);
+
+    /**
+     * A preferred election cannot know of the damage unless the controller asks the leader, which Kafka and Regent
+     * 1.1.0 do not support. This limit keeps each automatic rebalance from causing two elections.
+     */
+    private static final int MAX_HANDOVERS = 3;
+
+    private static final long IDLE_STEP_MS = 500;
+    private static final long HOLDING_STEP_MS = 10;
+
+    /** How long writes wait for a successor to catch up. */
+    private static final long CATCH_UP_MS = 500;
+
+    private static final ExponentialBackoff RETRY_BACKOFF = new ExponentialBackoff(5_000, 2, 60_000, 0);
+
+    private sealed interface Phase {}
+
+    private record Idle() implements Phase {}
+
+    private record CatchingUp(LeaderState leader, long untilMs) implements Phase {}
+
+    private record Resigned(LeaderState leader, long untilMs) implements Phase {}
+
+    /** The failed attempts in one leader epoch. */
+    private record Failures(int leaderEpoch, int count, long retryMs) {}
+
+    private final PartitionContext context;
+    private final Successions successions;
+    private Phase phase = new Idle();
+    private volatile Failures failures = new Failures(-1, 0, 0);
+    private final AtomicInteger handovers = new AtomicInteger();
+
+    DamageHandover(PartitionContext context, Successions successions) {
+        this.context = context;
+        this.successions = successions;
+    }
+
+    boolean isIdle() {
+        return phase instanceof Idle;
+    }
+
+    /** Whether an attempt has failed in this leader's epoch, or none will be made. */
+    boolean staysLeader(LeaderState leader) {
+        return handovers.get() >= MAX_HANDOVERS || hasFailed(leader);
+    }
+
+    private boolean hasFailed(LeaderState leader) {
+        return failures.leaderEpoch() == leader.leaderEpoch();
+    }
+
+    /**
+     * Begins or continues an attempt.
+     *
+     * @param replica empty if it should not resign now
+     * @return the time until the next step
+     */
+    long step(Optional<Partition> replica) {
+        long nowMs = context.time().milliseconds();
+        phase = switch (phase) {
+            case Idle idle ->
+                replica.flatMap(Partition::leaderState)
+                        .filter(leader -> mayBegin(leader, nowMs))
+                        .map(leader -> catchUp(replica, new CatchingUp(leader, nowMs + CATCH_UP_MS), nowMs))
+                        .orElse(idle);
+            case CatchingUp attempt -> catchUp(replica, attempt, nowMs);
+            case Resigned attempt -> awaitElection(attempt, nowMs);
+        };
+        return isIdle() ? IDLE_STEP_MS : HOLDING_STEP_MS;
+    }
+
+    private boolean mayBegin(LeaderState leader, long nowMs) {
+        return handovers.get() < MAX_HANDOVERS
+                && (!hasFailed(leader) || nowMs >= failures.retryMs())
+                && leader.mayResign()
+                && !leader.isStalled()
+                && leader.fitMembers().stream().anyMatch(leader::knowsStorageOf);
+    }
+
+    private Phase catchUp(Optional<Partition> replica, CatchingUp attempt, long nowMs) {
+        LeaderState leader = attempt.leader();
+        if (replica.isEmpty() || leader.isRetired()) {
+            return end(leader);
+        }
+        Set<Integer> ready = successions.prepareResignation(leader);
+        if (!ready.isEmpty() && replica.get().resign(leader, ready)) {
+            LOG.info(
+                    "The log of {} is damaged, so this broker asks the controller to elect one of the brokers {}",
+                    leader.log().topicPartition(),
+                    ready);
+            return new Resigned(leader, nowMs + HandoverQuestion.HOLD_MS);
+        }
+        return nowMs < attempt.untilMs() ? attempt : fail(leader, nowMs);
+    }
+
+    private Phase awaitElection(Resigned attempt, long nowMs) {
+        LeaderState leader = attempt.leader();
+        if (leader.isRetired()) {
+            handovers.incrementAndGet();
+            return end(leader);
+        }
+        // A resignation that has had an effect stays in flight until the epoch ends.
+        return leader.isr().isInFlight() && nowMs < attempt.untilMs() ? attempt : fail(leader, nowMs);
+    }
+
+    private Phase fail(LeaderState leader, long nowMs) {
+        int before = hasFailed(leader) ? failures.count() : 0;
+        failures = new Failures(leader.leaderEpoch(), before + 1, nowMs + RETRY_BACKOFF.backoff(before));
+        return end(leader);
+    }
+
+    private Phase end(LeaderState leader) {
+        successions.endResignation(leader);
+        return new Idle();
+    }
+}

@@ -11,6 +11,7 @@ import io.regent.common.Blocking;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.OffsetPosition;
@@ -40,18 +41,19 @@ final class BatchSearch {
      */
     Optional<BatchHeader> locate(LogSegment segment, long offset) throws IOException {
         requireUndamaged(segment, offset);
+        Predicate<BatchHeader> isWanted = batch -> batch.lastOffset() >= offset;
         // The index of an older segment may have to be read from the disk too.
         announceIfOld(segment, segment.size());
         OffsetPosition entry = segment.offsetIndex().lookup(offset);
         announceIfOld(segment, entry.position);
         Optional<BatchHeader> usual = new OffsetLookup(segment, store.extentOf(segment))
-                .byHeaders(entry, offset)
+                .byHeaders(entry, isWanted)
                 .filter(this::hasKnownEpoch);
         if (usual.isPresent() && damage.lostIn(segment).isEmpty()) {
             return usual;
         }
-        Optional<BatchHeader> found = first(
-                segment, offset, sound -> Optional.of(sound.header()).filter(batch -> batch.lastOffset() >= offset));
+        Optional<BatchHeader> found =
+                firstIn(passTo(segment, offset), offset, isWanted, sound -> Optional.of(sound.header()));
         if (entry.position < 0
                 || entry.position > found.map(BatchHeader::position).orElse(segment.size())) {
             damage.requestScan(segment.baseOffset(), segment.baseOffset() + 1);
@@ -74,25 +76,43 @@ final class BatchSearch {
     }
 
     private boolean hasKnownEpoch(BatchHeader batch) {
-        // The newest epoch is known without a search through all of them.
+
         return !batch.hasCurrentFormat()
-                || epochs.isInNewest(batch.leaderEpoch(), batch.firstOffset())
                 || epochs.epochForOffset(batch.firstOffset()).orElse(batch.leaderEpoch()) == batch.leaderEpoch();
     }
 
     /**
-     * Verifies the segment's batches from shortly before an offset, until the function has a result for one.
+     * Passes the segment's wanted batches to a function, from about an offset on, until that has a result for one.
      *
      * @throws DamagedRecordsException if damage at or behind the offset comes first
      */
-    <T> Optional<T> first(LogSegment segment, long offset, Function<SegmentWalk.Sound, Optional<T>> function)
+    <T> Optional<T> first(
+            LogSegment segment,
+            long offset,
+            Predicate<BatchHeader> isWanted,
+            Function<SegmentWalk.Sound, Optional<T>> function)
             throws IOException {
-        Pass pass = new Pass(segment, offset);
+        long changes = store.changes();
+        OffsetLookup lookup = new OffsetLookup(segment, store.extentOf(segment));
+        Optional<BatchHeader> start =
+                lookup.byHeaders(segment.offsetIndex().lookup(offset), isWanted).filter(this::hasKnownEpoch);
+        Pass pass = start.isPresent() && damage.lostIn(segment).isEmpty()
+                ? new Pass(
+                        changes,
+                        lookup,
+                        lookup.walkFrom(start.get().position(), start.get().firstOffset()))
+                : passTo(segment, offset);
+        return firstIn(pass, offset, isWanted, function);
+    }
+
+    private <T> Optional<T> firstIn(
+            Pass pass, long offset, Predicate<BatchHeader> isWanted, Function<SegmentWalk.Sound, Optional<T>> function)
+            throws IOException {
         for (var step = pass.next(); step.isPresent(); step = pass.next()) {
             if (step.get() instanceof DamagedRange range && range.contains(Math.max(offset, range.firstOffset()))) {
                 throw new DamagedRecordsException(store.topicPartition(), range);
             }
-            if (step.get() instanceof SegmentWalk.Sound sound) {
+            if (step.get() instanceof SegmentWalk.Sound sound && isWanted.test(sound.header())) {
                 Optional<T> result = function.apply(sound);
                 if (result.isPresent()) {
                     pass.finish();
@@ -116,7 +136,7 @@ final class BatchSearch {
      * false if the segment ends before the offset.
      */
     boolean verify(LogSegment segment, long offset, int bytes) throws IOException {
-        Pass pass = new Pass(segment, offset);
+        Pass pass = passTo(segment, offset);
         int start = pass.walk.position();
         while (pass.walk.position() - start <= bytes && pass.next().isPresent()) {
             if (pass.walk.nextOffset() <= offset) {
@@ -127,25 +147,34 @@ final class BatchSearch {
         return pass.walk.position() > start;
     }
 
+    /** Begins shortly before an offset. Known damage is not read again, since the disk may be unable to read it. */
+    private Pass passTo(LogSegment segment, long offset) throws IOException {
+        long changes = store.changes();
+        OffsetLookup lookup = new OffsetLookup(segment, store.extentOf(segment));
+        SegmentWalk indexed = lookup.walkTo(offset);
+        return new Pass(
+                changes,
+                lookup,
+                damage.lostIn(segment).reversed().stream()
+                        .filter(range -> range.endOffset() <= offset && range.endPosition() > indexed.position())
+                        .findFirst()
+                        .map(range -> lookup.walkFrom(range.endPosition(), range.endOffset()))
+                        .orElse(indexed));
+    }
+
     /** A walk that also judges leader epochs and the segment's end, and notes what it finds. */
     private final class Pass {
-        private final long changes = store.changes();
+        private final long changes;
         private final OffsetLookup lookup;
         private final SegmentWalk walk;
         private final EpochCheck epochCheck;
         private boolean hasEnded;
 
-        Pass(LogSegment segment, long offset) throws IOException {
-            lookup = new OffsetLookup(segment, store.extentOf(segment));
-            epochCheck = new EpochCheck(segment.baseOffset(), epochs::epochForOffset);
-            SegmentWalk indexed = lookup.walkTo(offset);
-            // Known damage is not read again, since it may be long, or on sectors that the disk cannot read.
-            walk = damage.lostIn(segment).reversed().stream()
-                    .filter(range -> range.endOffset() <= offset && range.endPosition() > indexed.position())
-                    .findFirst()
-                    .map(range ->
-                            new SegmentWalk(lookup.source(), lookup.extent(), range.endPosition(), range.endOffset()))
-                    .orElse(indexed);
+        Pass(long changes, OffsetLookup lookup, SegmentWalk walk) {
+            this.changes = changes;
+            this.lookup = lookup;
+            this.walk = walk;
+            this.epochCheck = new EpochCheck(lookup.extent().baseOffset(), epochs::epochForOffset);
         }
 
         Optional<SegmentWalk.Step> next() throws IOException {

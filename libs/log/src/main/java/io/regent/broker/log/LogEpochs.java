@@ -5,6 +5,7 @@ import io.regent.broker.log.files.LogDirNames;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.ScheduledFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.util.Scheduler;
@@ -75,10 +76,13 @@ final class LogEpochs extends LeaderEpochFileCache {
         }
     }
 
-    /** Whether this is the newest epoch, and had begun by the offset. False means only that this is not known. */
-    boolean isInNewest(int epoch, long offset) {
+    /** Most offsets lie in the newest epoch, which is known without a search through all of them. */
+    @Override
+    public OptionalInt epochForOffset(long offset) {
         EpochEntry known = newest;
-        return known != null && known.epoch == epoch && known.startOffset <= offset;
+        return known != null && known.startOffset <= offset
+                ? OptionalInt.of(known.epoch)
+                : super.epochForOffset(offset);
     }
 
     private void add(int epoch, long startOffset) {

@@ -106,11 +106,9 @@ final class TimestampSearch {
             return hasNone ? OptionalLong.empty() : OptionalLong.of(indexed);
         }
         LongAccumulator largest = new LongAccumulator(Math::max, Long.MIN_VALUE);
-        batches.first(segment, fromOffset, sound -> {
+        batches.first(segment, fromOffset, batch -> batch.lastOffset() >= fromOffset, sound -> {
             RecordBatch batch = sound.batch();
-            if (batch.lastOffset() >= fromOffset
-                    && batch.maxTimestamp() > largest.get()
-                    && !Objects.equals(batch.countOrNull(), 0)) {
+            if (batch.maxTimestamp() > largest.get() && !Objects.equals(batch.countOrNull(), 0)) {
                 largest.accumulate(
                         batch.baseOffset() < fromOffset ? largestIn(batch, fromOffset) : batch.maxTimestamp());
             }
@@ -157,9 +155,8 @@ final class TimestampSearch {
         return batches.first(
                 segment,
                 from,
-                sound -> Optional.of(sound.batch())
-                        .filter(batch -> batch.maxTimestamp() >= timestamp)
-                        .flatMap(batch -> firstIn(batch, timestamp, fromOffset)));
+                batch -> batch.maxTimestamp() >= timestamp && batch.lastOffset() >= fromOffset,
+                sound -> firstIn(sound.batch(), timestamp, fromOffset));
     }
 
     /**

@@ -41,7 +41,7 @@ public final class CutEnd {
         long largest = 0;
         for (SegmentWalk walk = new SegmentWalk(source, extent); walk.hasNext(); ) {
             if (walk.next() instanceof SegmentWalk.Sound sound) {
-                largest = Math.max(largest, sound.batch().maxTimestamp());
+                largest = Math.max(largest, sound.header().maxTimestamp());
             }
         }
         return largest;

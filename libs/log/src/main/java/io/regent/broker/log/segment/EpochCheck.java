@@ -47,8 +47,9 @@ public final class EpochCheck {
     }
 
     private Optional<DamagedRange> advance(Optional<Seen> next) {
-        Optional<DamagedRange> verdict = last.filter(batch -> !batch.agrees() && agrees(beforeLast) && agrees(next))
-                .map(batch -> rangeOf(batch, next));
+        Optional<DamagedRange> verdict = !agrees(last) && agrees(beforeLast) && agrees(next)
+                ? Optional.of(rangeOf(last.orElseThrow(), next))
+                : Optional.empty();
         beforeLast = last;
         last = next;
         return verdict;
@@ -71,7 +72,7 @@ public final class EpochCheck {
     }
 
     private static boolean agrees(Optional<Seen> batch) {
-        return batch.map(Seen::agrees).orElse(true);
+        return batch.isEmpty() || batch.get().agrees();
     }
 
     private static boolean hasEpoch(Optional<Seen> batch, int epoch) {

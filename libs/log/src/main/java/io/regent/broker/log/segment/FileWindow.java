@@ -11,7 +11,7 @@ import java.util.zip.Checksum;
  * thread.
  */
 final class FileWindow {
-    private static final int FIRST_BYTES = 8 * 1024;
+    private static final int FIRST_BYTES = 1024;
     private static final int USUAL_BYTES = 256 * 1024;
 
     private final SegmentWalk.Source file;
@@ -27,10 +27,20 @@ final class FileWindow {
 
     /** Returns a range of the file, which is valid until the next call. */
     ByteBuffer slice(int position, int length) throws IOException {
+        int index = load(position, length);
+        return buffer.slice(index, length);
+    }
+
+    ByteBuffer buffer() {
+        return buffer;
+    }
+
+    /** Brings a range into the {@link #buffer}, and returns its index there. */
+    int load(int position, int length) throws IOException {
         if (position < start || position + length > start + buffer.limit()) {
             fill(position, length);
         }
-        return buffer.slice(position - start, length);
+        return position - start;
     }
 
     /** Computes the checksum of a range in pieces, since a damaged length must not exhaust the heap. */
@@ -38,7 +48,8 @@ final class FileWindow {
         int from = position;
         while (from < end) {
             int length = Math.min(USUAL_BYTES, end - from);
-            checksum.update(slice(from, length));
+            int index = load(from, length);
+            checksum.update(buffer.array(), index, length);
             from += length;
         }
         return checksum.getValue();
@@ -46,7 +57,9 @@ final class FileWindow {
 
     private void fill(int position, int length) throws IOException {
         // A search that skips large batches needs only their headers.
-        int usual = position > start + buffer.limit() ? FIRST_BYTES : Math.clamp(bytesRead, FIRST_BYTES, USUAL_BYTES);
+        int usual = position > start + buffer.limit()
+                ? FIRST_BYTES
+                : Math.clamp(Long.highestOneBit(bytesRead), FIRST_BYTES, USUAL_BYTES);
         int size = Math.min(Math.max(length, usual), endPosition - position);
         buffer = size > buffer.capacity()
                 ? ByteBuffer.allocate(size)

@@ -2,6 +2,7 @@ package io.regent.broker.log.segment;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
@@ -21,14 +22,14 @@ public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
     }
 
     /**
-     * Returns the batch that has an offset, if the headers lead to it from an index entry without a gap. It verifies no
+     * Returns the first wanted batch, if the headers lead to it from an index entry without a gap. It verifies no
      * checksum.
      */
-    public Optional<BatchHeader> byHeaders(OffsetPosition entry, long offset) throws IOException {
+    public Optional<BatchHeader> byHeaders(OffsetPosition entry, Predicate<BatchHeader> isWanted) throws IOException {
         FileWindow file = new FileWindow(source(), extent.size());
         Optional<BatchHeader> batch = BatchHeader.at(file, entry.position, extent.size())
                 .filter(first -> extent.baseOffset() <= first.firstOffset() && first.firstOffset() <= entry.offset);
-        while (batch.isPresent() && batch.get().lastOffset() < offset) {
+        while (batch.isPresent() && !isWanted.test(batch.get())) {
             batch = continuation(file, batch.get());
         }
         // No batch before the first one vouches for its offset, so the index or the next batch must.
@@ -41,8 +42,8 @@ public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
     }
 
     private Optional<BatchHeader> continuation(FileWindow file, BatchHeader batch) throws IOException {
-        return BatchHeader.at(file, batch.endPosition(), extent.size())
-                .filter(next -> next.firstOffset() == batch.nextOffset());
+        Optional<BatchHeader> next = BatchHeader.at(file, batch.endPosition(), extent.size());
+        return next.isPresent() && next.get().firstOffset() == batch.nextOffset() ? next : Optional.empty();
     }
 
     /**
@@ -79,6 +80,11 @@ public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
                         .isPresent()
                 ? indexed
                 : extent.endOffset();
+    }
+
+    /** Begins a walk at a batch whose place is known. */
+    public SegmentWalk walkFrom(int position, long nextOffset) {
+        return new SegmentWalk(source(), extent, position, nextOffset);
     }
 
     private SegmentWalk walkFrom(FileWindow file, int position) {

@@ -34,6 +34,7 @@ public final class SegmentWalk {
 
     /** A sound batch. Its bytes are valid until the next step. */
     public record Sound(BatchHeader header, ByteBuffer bytes) implements Step {
+
         public MutableRecordBatch batch() {
             return MemoryRecords.readableRecords(bytes).batchIterator().next();
         }
@@ -192,7 +193,8 @@ public final class SegmentWalk {
     /** In every format, the checksum covers all bytes behind itself. */
     private boolean hasRightChecksum(BatchHeader batch) throws IOException {
         int at = batch.position() + (batch.hasCurrentFormat() ? Records.HEADER_SIZE_UP_TO_MAGIC : Records.LOG_OVERHEAD);
-        long stored = Integer.toUnsignedLong(file.slice(at, Integer.BYTES).getInt());
+        int index = file.load(at, Integer.BYTES);
+        long stored = Integer.toUnsignedLong(file.buffer().getInt(index));
         return stored
                 == file.checksum(
                         batch.hasCurrentFormat() ? new CRC32C() : new CRC32(), at + Integer.BYTES, batch.endPosition());

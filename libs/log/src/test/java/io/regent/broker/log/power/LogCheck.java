@@ -52,6 +52,9 @@ final class LogCheck {
         found.forEach(RecordBatch::ensureValid);
         List<RecordBatch> history = history();
         checkRecords(history);
+        assertThat(log.damage().isSound())
+                .as("a power cut passes for no damage")
+                .isTrue();
         checkIndexes();
         checkEpochs(history);
         checkProducers(history);

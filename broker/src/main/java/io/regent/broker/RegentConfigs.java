@@ -173,6 +173,12 @@ public final class RegentConfigs {
                     + " agrees. Apache Kafka's brokers cannot join while a feature is enabled. The default is true in a local"
                     + " cluster, in the test kit, and in a container with its own ZooKeeper.";
 
+    public static final String LOG_DISCARD_RANGES_CONFIG = DynamicKeys.LOG_DISCARD_RANGES;
+    private static final String LOG_DISCARD_RANGES_DOC =
+            "The damaged ranges whose records are given up, as regent health prints them: orders-0:1470-1479. A broker"
+                    + " removes a range only if it knows damage with exactly these offsets, and no member of the ISR can repair it."
+                    + " This key can be changed while the broker runs. Remove it once the ranges are gone.";
+
     public static final String HANDOVER_HOLD_ENABLE_CONFIG = DynamicKeys.HANDOVER_HOLD_ENABLE;
     private static final String HANDOVER_HOLD_ENABLE_DOC =
             "Whether a leader holds writes with acks=1 back before a planned change of leader, so that its successor"
@@ -345,6 +351,14 @@ public final class RegentConfigs {
                         ConfigDef.Importance.MEDIUM,
                         FEATURES_AUTO_ENABLE_DOC)
                 .define(
+                        LOG_DISCARD_RANGES_CONFIG,
+                        ConfigDef.Type.LIST,
+                        "",
+                        ConfigDef.LambdaValidator.with(
+                                RegentConfigs::checkRanges, () -> "topic-partition:first-last, ..."),
+                        ConfigDef.Importance.LOW,
+                        LOG_DISCARD_RANGES_DOC)
+                .define(
                         HANDOVER_HOLD_ENABLE_CONFIG,
                         ConfigDef.Type.BOOLEAN,
                         true,
@@ -390,6 +404,13 @@ public final class RegentConfigs {
             users.add(new Password(user));
         }
         return List.copyOf(users);
+    }
+
+    private static void checkRanges(String name, Object value) {
+        if (!(value instanceof List<?> ranges)
+                || !ranges.stream().allMatch(range -> range.toString().matches("[\\w.-]+-\\d+:\\d+-\\d+"))) {
+            throw new ConfigException(name, value, "must be a list of ranges such as orders-0:1470-1479");
+        }
     }
 
     private static void checkTimeout(String name, Object value) {

@@ -55,6 +55,7 @@ class LayersTest {
                         "io.regent.broker.client",
                         "io.regent.broker.replica",
                         "io.regent.broker.replica.fetcher",
+                        "io.regent.broker.replica.repair",
                         "io.regent.broker.replica.serving",
                         "io.regent.broker.replica.control",
                         "io.regent.broker.coordination",

@@ -64,6 +64,7 @@ record ReplicaAssembly(
         replicas.startup();
         parts.push("replicas", replicas);
         replicas.damaged().start(this::isControllerKafka);
+        replicas.repairer().start();
         controller.onPeersChanged(replicas::peersChanged);
         // The thread that expires delayed requests is started by its timer, so it is found and watched by name.
         EssentialThreads.current().watchStarted("replica-delayed-", () -> true);
@@ -116,6 +117,7 @@ record ReplicaAssembly(
         dynamic.addListener(now -> {
             replicas.fetchers().resize(now.effective().getInt(ReplicationConfigs.NUM_REPLICA_FETCHERS_CONFIG));
             replicas.successions().setHoldsWrites(now.effective().getBoolean(DynamicKeys.HANDOVER_HOLD_ENABLE));
+            replicas.repairer().giveUp(now.effective().getList(DynamicKeys.LOG_DISCARD_RANGES));
             throttles.limitTo(
                     now.rate(QuotaConfigs.LEADER_REPLICATION_THROTTLED_RATE_CONFIG),
                     now.rate(QuotaConfigs.FOLLOWER_REPLICATION_THROTTLED_RATE_CONFIG));

@@ -34,6 +34,7 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
  */
 public final class DynamicKeys {
 
+    public static final String LOG_DISCARD_RANGES = "regent.log.discard.ranges";
     public static final String HANDOVER_HOLD_ENABLE = "regent.handover.hold.enable";
 
     /** Keys that exist at run time only, with their types and limits. */
@@ -56,6 +57,7 @@ public final class DynamicKeys {
                             HANDOVER_HOLD_ENABLE,
                             ServerConfigs.NUM_IO_THREADS_CONFIG,
                             ServerConfigs.BACKGROUND_THREADS_CONFIG,
+                            LOG_DISCARD_RANGES,
                             ReplicationConfigs.NUM_REPLICA_FETCHERS_CONFIG,
                             ServerLogConfigs.NUM_RECOVERY_THREADS_PER_DATA_DIR_CONFIG,
                             SocketServerConfigs.MAX_CONNECTIONS_CONFIG,

@@ -3,6 +3,7 @@ package io.regent.broker.api.records;
 import io.regent.broker.log.batch.UnreadableRecords;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
 import org.apache.kafka.common.record.CompressionType;
 import org.apache.kafka.common.record.FileLogInputStream.FileChannelRecordBatch;
@@ -40,6 +41,13 @@ record ConvertedPiece(ByteBuffer bytes, int records, int endPosition) {
             int records = 0;
             int end = position;
             for (FileChannelRecordBatch batch : stored.batchesFrom(position)) {
+                // A converted batch gets a new checksum, which must not vouch for damaged records.
+                if (!batch.isValid()) {
+                    if (out.position() > 0) {
+                        break;
+                    }
+                    throw new CorruptRecordException("The batch at position " + batch.position() + " is damaged");
+                }
                 if (batch.compressionType() == CompressionType.ZSTD) {
                     if (out.position() > 0) {
                         break;

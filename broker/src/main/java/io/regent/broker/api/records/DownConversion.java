@@ -1,6 +1,7 @@
 package io.regent.broker.api.records;
 
 import io.regent.broker.log.LogSlice;
+import io.regent.broker.log.RepeatedReads;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.serving.FetchSet;
 import java.util.Iterator;
@@ -26,6 +27,7 @@ import org.apache.kafka.server.record.BrokerCompressionType;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Adapts a response to the message formats and codecs that old versions of Fetch know.
@@ -127,11 +129,14 @@ record DownConversion(
                     new ConvertedPiece.Source(stored.inFile(), requested.fetchOffset, format),
                     room));
             return Errors.NONE;
-        } catch (UnsupportedCompressionTypeException | CorruptRecordException e) {
+        } catch (UnsupportedCompressionTypeException e) {
             return Errors.forException(e);
         } catch (KafkaException e) {
+            stored.report(RepeatedReads.Reading.FAILED);
+            // The verification logs damage once, whereas the consumer repeats its fetch at once.
+            LOG.atLevel(e instanceof CorruptRecordException ? Level.DEBUG : Level.WARN)
+                    .log("Cannot convert the records of {}: {}. The consumer will fetch them again", id, e.toString());
             // These versions do not know KAFKA_STORAGE_ERROR.
-            LOG.warn("Cannot convert the records of {}: {}. The consumer will fetch them again", id, e.toString());
             return Errors.NOT_LEADER_OR_FOLLOWER;
         }
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.api.records;
 
+import io.regent.broker.log.DamagedRecordsException;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.serving.OffsetQueries;
@@ -44,6 +45,9 @@ public record ListOffsetsHandler(OffsetQueries queries) implements RequestHandle
     private static final short FIRST_WITH_LEADER_EPOCH = 4;
     private static final short FIRST_WITH_OFFSET_NOT_AVAILABLE = 5;
 
+    /** Clients of older versions may not know KAFKA_STORAGE_ERROR, and would not retry. */
+    private static final short FIRST_WITH_STORAGE_ERROR = 3;
+
     @Override
     public void handle(Request request) {
         ListOffsetsRequest body = request.body(ListOffsetsRequest.class);
@@ -72,6 +76,12 @@ public record ListOffsetsHandler(OffsetQueries queries) implements RequestHandle
         }
         try {
             return body.version() == 0 ? segmentStarts(body, id, requested) : offset(body, id, requested);
+        } catch (DamagedRecordsException damage) {
+            return refused(
+                    requested,
+                    body.version() < FIRST_WITH_STORAGE_ERROR
+                            ? Errors.NOT_LEADER_OR_FOLLOWER
+                            : Errors.KAFKA_STORAGE_ERROR);
         } catch (ApiException refusal) {
             return refused(requested, known(Errors.forException(refusal), body.version()));
         } catch (RuntimeException unexpected) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
 import org.apache.kafka.common.network.TransferableChannel;
 import org.apache.kafka.common.record.BaseRecords;
@@ -98,7 +99,7 @@ record OldFormatRecords(
                 long checksum = Crc32C.compute(converted.bytes(), 0, converted.size());
                 records().cache.put(this, converted.bytes());
                 return new Summary(converted.size(), checksum, converted.records(), converted.endPosition());
-            } catch (UnsupportedCompressionTypeException tooNew) {
+            } catch (UnsupportedCompressionTypeException | CorruptRecordException unconvertible) {
                 // The client gets the error when its next fetch begins with this batch.
                 return Summary.NO_MORE;
             }

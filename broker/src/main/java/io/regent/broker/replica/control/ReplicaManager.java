@@ -17,6 +17,7 @@ import io.regent.broker.replica.TopicTraffic;
 import io.regent.broker.replica.WriteObstacles;
 import io.regent.broker.replica.fetcher.FetcherThread;
 import io.regent.broker.replica.fetcher.ReplicaFetchers;
+import io.regent.broker.replica.repair.Repairer;
 import io.regent.broker.replica.serving.Appends;
 import io.regent.broker.replica.serving.Fetches;
 import io.regent.broker.replica.serving.OffsetQueries;
@@ -78,6 +79,7 @@ public final class ReplicaManager implements AutoCloseable {
     private final ReplicaFetchers fetchers;
     private final LogDirMover logDirMover;
     private final ReplicaSurvey survey;
+    private final Repairer repairer;
     private final LeadershipListeners leadershipListeners = new LeadershipListeners();
     private final ControlRequestProcessor control;
     private final Successions successions;
@@ -113,6 +115,7 @@ public final class ReplicaManager implements AutoCloseable {
                 settings.fetchers().fetchersPerBroker(), FetcherThread.factory(context, partitions, spares));
         this.logDirMover = new LogDirMover(settings, logs.moves(), context.throttles(), partitions);
         this.survey = new ReplicaSurvey(settings, metadata, context.time(), partitions);
+        this.repairer = new Repairer(context, partitions);
         this.appends = new Appends(partitions, context.operations(), context.traffic(), metadata, context.time());
         PreferredReadReplica preferred = new PreferredReadReplica(selector, metadata);
         this.fetches = new Fetches(partitions, preferred, context);
@@ -211,6 +214,7 @@ public final class ReplicaManager implements AutoCloseable {
         return ifEpochsAreCurrent(request, () -> {
             LeaderAndIsrResponse response = ControlResponses.of(request, control.leaderAndIsr(request));
             startCheckpointing();
+            repairer.wake();
             return response;
         });
     }
@@ -339,6 +343,10 @@ public final class ReplicaManager implements AutoCloseable {
         return warnings;
     }
 
+    public Repairer repairer() {
+        return repairer;
+    }
+
     public LogDirMover logDirMover() {
         return logDirMover;
     }
@@ -371,6 +379,7 @@ public final class ReplicaManager implements AutoCloseable {
         fetchers.close();
         spares.close();
         survey.close();
+        repairer.close();
         logDirMover.close();
         context.operations().close();
         if (checkpointing.get()) {

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -283,6 +284,15 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
                     "Dropped a fetch response for {}: the partition has a newer leader epoch or fetcher", partition, e);
         } catch (DiskFullException e) {
             LOG.debug("Replication of {} waits for disk space", partition, e);
+        } catch (CorruptRecordException e) {
+            // The repeated fetches make a leader of Regent verify these records.
+            LOG.atLevel(state.failures() == 0 ? Level.ERROR : Level.DEBUG)
+                    .log(
+                            "Broker {} sent damaged records of {} from offset {}; retrying. {}",
+                            leader.node().id(),
+                            partition.topicPartition(),
+                            state.offset(),
+                            e.getMessage());
         } catch (Throwable e) {
             // Only the first of consecutive failures is logged as an error. After a failure of the log directory the
             // partition is removed from its fetcher.

@@ -1,5 +1,7 @@
 package io.regent.broker.replica.serving;
 
+import io.regent.broker.log.LogSlice;
+import io.regent.broker.log.RepeatedReads;
 import io.regent.broker.replica.IdleSpell;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionReader;
@@ -430,6 +432,9 @@ public final class FetchSet {
         for (FetchSlot slot : due.collected()) {
             if (slot.refusal == Errors.NONE && slot.hasNews()) {
                 add(response, slot);
+            }
+            if (slot.bytes() > 0 && slot.data.records() instanceof LogSlice slice) {
+                slice.report(rotate ? RepeatedReads.Reading.CONTINUED : RepeatedReads.Reading.FRESH);
             }
             if (slot.bytes() > 0 && rotate) {
                 slot.rank = nextRank++;

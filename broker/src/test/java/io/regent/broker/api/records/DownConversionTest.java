@@ -137,6 +137,17 @@ class DownConversionTest {
     }
 
     @Test
+    void aDamagedBatchGetsNoNewChecksumAndItsFetchIsRetried() throws IOException {
+        MemoryRecords damaged = batch(1, 1, 100, Compression.NONE);
+        damaged.buffer().put(100, (byte) ~damaged.buffer().get(100));
+        log(batch(0, 1, 100, Compression.NONE)).append(damaged);
+        log(damaged);
+        List<PartitionData> partitions = fetch(3, NO_LIMIT, 0);
+        assertThat(offsets(recordsOf(partitions.getFirst()))).containsExactly(0L);
+        assertThat(partitions.getLast().errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+    }
+
+    @Test
     void recordsBeforeTheFetchOffsetAreLeftOut() throws IOException {
         log(batch(0, 10, 100, Compression.NONE));
 

@@ -43,6 +43,9 @@ public final class LogDamage {
     @GuardedBy("this")
     private Optional<ScanRequest> scanRequest = Optional.empty();
 
+    @GuardedBy("this")
+    private List<DamagedRange> dismissed = List.of();
+
     LogDamage(SegmentStore store, LongSupplier logStartOffset, Runnable changed) {
         this.store = store;
         this.logStartOffset = logStartOffset;
@@ -104,7 +107,10 @@ public final class LogDamage {
         if (!store.isUnchangedSince(changes) || !isHeld(found)) {
             return false;
         }
-        if (range.firstOffset() >= range.endOffset() || entries.contains(found) || entries.size() >= MAX_RANGES) {
+        if (range.firstOffset() >= range.endOffset()
+                || entries.contains(found)
+                || dismissed.contains(range)
+                || entries.size() >= MAX_RANGES) {
             return true;
         }
         if (range.kind() != DamagedRange.Kind.DOUBTFUL_EPOCH) {
@@ -130,6 +136,14 @@ public final class LogDamage {
     /** Forgets a range that was repaired, given up, or found to be sound. */
     public void forget(DamagedRange range) {
         forgetIf(entry -> entry.range().equals(range));
+    }
+
+    /** Forgets an odd leader epoch that another replica has too, and keeps the next read from noting it again. */
+    synchronized void dismiss(DamagedRange range) {
+        dismissed = Stream.concat(Stream.of(range), dismissed.stream())
+                .limit(MAX_RANGES)
+                .toList();
+        forget(range);
     }
 
     /** Forgets the ranges that retention, compaction or a truncation has removed. */

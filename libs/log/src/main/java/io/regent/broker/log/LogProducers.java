@@ -91,6 +91,18 @@ public final class LogProducers {
         return producers.hasLateTransaction(nowMs);
     }
 
+    /** Whether the last replay has skipped no damage. */
+    boolean isComplete() {
+        synchronized (lock) {
+            return producers.isComplete();
+        }
+    }
+
+    /** Whether transactions of this age are open only because the last replay has skipped their markers. */
+    boolean hasMissedMarkers(long ageMs) {
+        return !isComplete() && producers.isLate(ageMs);
+    }
+
     /** Forgets producers that wrote nothing for producer.id.expiration.ms. */
     public void removeExpired(long nowMs) {
         synchronized (lock) {

@@ -120,7 +120,14 @@ final class LogReader {
         if (available < 0 || length == 0) {
             return new FetchDataInfo(at, MemoryRecords.EMPTY);
         }
-        LogSlice records = new LogSlice(store, wanted.truncations(), segment, position, Math.min(available, length));
+        LogSlice records = new LogSlice(
+                store,
+                batches,
+                wanted.startOffset(),
+                wanted.truncations(),
+                segment,
+                position,
+                Math.min(available, length));
         return new FetchDataInfo(at, records, length < firstBatchBytes, Optional.empty());
     }
 

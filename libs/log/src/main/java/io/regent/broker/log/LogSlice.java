@@ -50,14 +50,25 @@ public final class LogSlice extends AbstractRecords {
     }
 
     private final SegmentStore store;
+    private final BatchSearch search;
+    private final long startOffset;
     private final int truncations;
     private final LogSegment segment;
     private final int position;
     private final int size;
 
     /** @param truncations the store's truncation count, read before any other state of the store */
-    LogSlice(SegmentStore store, int truncations, LogSegment segment, int position, int size) {
+    LogSlice(
+            SegmentStore store,
+            BatchSearch search,
+            long startOffset,
+            int truncations,
+            LogSegment segment,
+            int position,
+            int size) {
         this.store = store;
+        this.search = search;
+        this.startOffset = startOffset;
         this.truncations = truncations;
         this.segment = segment;
         this.position = position;
@@ -72,6 +83,23 @@ public final class LogSlice extends AbstractRecords {
     @Override
     public int sizeInBytes() {
         return size;
+    }
+
+    /** Reports that this slice is served, or that this has failed. It does not block. */
+    public void report(RepeatedReads.Reading reading) {
+        // Most reads are of the last second's appends, and would only displace the other places.
+        if (reading == RepeatedReads.Reading.FAILED || !store.isRecent(segment, position)) {
+            long place = ((long) System.identityHashCode(segment) << Integer.SIZE) + position;
+            store.repeatedReads().add(this, place, reading);
+        }
+    }
+
+    /** Verifies the batches that begin in this slice, and notes any damage. */
+    void verify() {
+        store.onDisk("verifying records", () -> {
+            store.requireOpen();
+            search.verify(startOffset, size);
+        });
     }
 
     /** Throws if a truncation has removed bytes of this slice. The check makes no system call. */
@@ -110,6 +138,8 @@ public final class LogSlice extends AbstractRecords {
         ByteBuffer rest = target.slice();
         store.onDisk("reading", () -> Utils.readFully(segment.log().channel(), rest, position + skipped));
         if (rest.hasRemaining()) {
+            requireUntruncated();
+            report(RepeatedReads.Reading.FAILED);
             throw truncated();
         }
         requireUntruncated();
@@ -129,7 +159,9 @@ public final class LogSlice extends AbstractRecords {
         store.onDisk("reading", () -> {
             ByteBuffer last = ByteBuffer.allocate(1);
             long beganNs = System.nanoTime();
-            file.read(last, position + size - 1L);
+            if (file.read(last, position + size - 1L) < 0) {
+                report(RepeatedReads.Reading.FAILED);
+            }
             if (System.nanoTime() - beganNs > PAGE_CACHE_NS || store.isNearEnd(segment, position + size)) {
                 discard(file);
             }

@@ -303,7 +303,11 @@ final class ProducerStates {
 
     /** Whether a transaction is open well past the maximum timeout. {@code nowMs} is monotonic. Thread-safe. */
     boolean hasLateTransaction(long nowMs) {
-        return transactions.oldestMs(nowMs) > maxTransactionTimeoutMs + LATE_MARGIN_MS;
+        return isLate(transactions.oldestMs(nowMs));
+    }
+
+    boolean isLate(long ageMs) {
+        return ageMs > maxTransactionTimeoutMs + LATE_MARGIN_MS;
     }
 
     private void add(ProducerStateEntry entry) {

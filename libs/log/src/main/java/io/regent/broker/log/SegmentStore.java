@@ -410,6 +410,10 @@ public final class SegmentStore {
         return !closed && !environment.isOffline(logDir);
     }
 
+    RepeatedReads repeatedReads() {
+        return environment.repeatedReads();
+    }
+
     SegmentTail tail() {
         return tail;
     }

@@ -55,6 +55,7 @@ class TailCacheTest {
                 own.producerConfig(),
                 own.refusals(),
                 cache,
+                own.repeatedReads(),
                 own.pacedWrites(),
                 own.topicIdWrites(),
                 own.producerBudget(),

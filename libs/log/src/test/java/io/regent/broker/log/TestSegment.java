@@ -24,7 +24,9 @@ public final class TestSegment implements AutoCloseable {
     }
 
     public LogSlice slice(int position, int size) {
-        return new LogSlice(log.store(), log.store().truncations(), log.store().active(), position, size);
+        // The bytes are no batches, and are never verified.
+        return new LogSlice(
+                log.store(), null, 0, log.store().truncations(), log.store().active(), position, size);
     }
 
     public LogSlice all() {

@@ -1,0 +1,159 @@
+package io.regent.broker.replica.repair;
+
+import com.google.common.collect.Iterables;
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.RangeDiscard;
+import io.regent.broker.log.RangeRepair;
+import io.regent.broker.log.UnrepairableException;
+import io.regent.broker.log.cleaner.LogCleaner;
+import io.regent.broker.log.segment.DamagedRange;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** The attempts to settle one log's damage while its {@link Situation} stays the same. Used by one thread. */
+final class RepairJob {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairJob.class);
+
+    /** After this many rounds, which take about three seconds, passing obstacles are logged, and doubts are dropped. */
+    static final int LASTING_ROUNDS = 6;
+
+    /**
+     * All that gives a reason to try again at once when it changes.
+     *
+     * @param sources the other members of the ISR
+     * @param givenUp the ranges that the operator has named
+     */
+    record Situation(
+            PartitionLog log,
+            List<DamagedRange> ranges,
+            int leaderEpoch,
+            List<Integer> sources,
+            List<DamagedRange> givenUp) {}
+
+    private final Situation situation;
+    private final PartitionLog log;
+    private final LogCleaner cleaner;
+    private final Set<String> warned = new HashSet<>();
+
+    /** The brokers that have failed a fetch in this round. Asking again could cost a timeout for each range. */
+    private final Set<Integer> unavailable = new HashSet<>();
+
+    private int rounds;
+
+    /** @param former the log's last job, whose warnings are not repeated */
+    RepairJob(Situation situation, LogCleaner cleaner, Optional<RepairJob> former) {
+        this.situation = situation;
+        this.log = situation.log();
+        this.cleaner = cleaner;
+        former.ifPresent(job -> warned.addAll(job.warned));
+    }
+
+    Situation situation() {
+        return situation;
+    }
+
+    int rounds() {
+        return rounds;
+    }
+
+    /** Tries each range with each source. A range is given up only once all of them have refused it. */
+    void runRound(IntFunction<RangeRepair.Source> brokers) {
+        rounds++;
+        unavailable.clear();
+        List<DamagedRange> hopeless = new ArrayList<>();
+        for (DamagedRange range : situation.ranges()) {
+            int refusals = repair(range, brokers);
+            if (isDoubt(range)
+                    && (rounds >= LASTING_ROUNDS || situation.sources().isEmpty())) {
+                log.damage().forget(range);
+            } else if (refusals == situation.sources().size()
+                    && situation.givenUp().contains(range)) {
+                hopeless.add(range);
+            }
+        }
+        hopeless.forEach(range -> cleaner.paused(log.topicPartition(), () -> discard(range, hopeless)));
+    }
+
+    /** Returns how many sources have refused. */
+    private int repair(DamagedRange range, IntFunction<RangeRepair.Source> brokers) {
+        int refusals = 0;
+        for (int broker : Iterables.filter(situation.sources(), id -> !unavailable.contains(id))) {
+            try {
+                boolean wasWritten = RangeRepair.attempt(log, range, watched(broker, brokers.apply(broker)));
+                if (wasWritten) {
+                    LOG.info(
+                            "Repaired the offsets {} of {} from broker {}",
+                            range.offsets(),
+                            log.topicPartition(),
+                            broker);
+                } else if (!isDoubt(range)) {
+                    LOG.info(
+                            "The offsets {} of {} are not damaged after all: broker {} has the same batch",
+                            range.offsets(),
+                            log.topicPartition(),
+                            broker);
+                }
+                break;
+            } catch (UnrepairableException e) {
+                refusals++;
+                logFailure(range, broker, e, true);
+            } catch (IOException | KafkaException e) {
+                logFailure(range, broker, e, rounds >= LASTING_ROUNDS);
+            }
+        }
+        return refusals;
+    }
+
+    private RangeRepair.Source watched(int broker, RangeRepair.Source source) {
+        return (offset, maxBytes) -> {
+            try {
+                return source.fetch(offset, maxBytes);
+            } catch (IOException e) {
+                if (!(e instanceof UnrepairableException)) {
+                    unavailable.add(broker);
+                }
+                throw e;
+            }
+        };
+    }
+
+    private void logFailure(DamagedRange range, int broker, Exception cause, boolean lasts) {
+        boolean isNews = lasts && !isDoubt(range) && warned.add(range.offsets() + " " + broker + cause.getClass());
+        LOG.atLevel(isNews ? Level.WARN : Level.DEBUG)
+                .log(
+                        "Cannot repair the offsets {} of {} from broker {}: {}. The broker keeps trying",
+                        range.offsets(),
+                        log.topicPartition(),
+                        broker,
+                        cause.getMessage());
+    }
+
+    private void discard(DamagedRange range, List<DamagedRange> hopeless) {
+        try {
+            // The range may have gone with an earlier one of its segment.
+            if (log.damage().ranges().contains(range)) {
+                RangeDiscard.run(log, range, hopeless);
+            }
+        } catch (IOException | KafkaException e) {
+            LOG.atLevel(warned.add(range.offsets() + e.getMessage()) ? Level.WARN : Level.DEBUG)
+                    .log(
+                            "Cannot give up the offsets {} of {}: {}. The broker keeps trying",
+                            range.offsets(),
+                            log.topicPartition(),
+                            e.getMessage());
+        }
+    }
+
+    private static boolean isDoubt(DamagedRange range) {
+        return range.kind() == DamagedRange.Kind.DOUBTFUL_EPOCH;
+    }
+}

@@ -1,0 +1,194 @@
+package io.regent.broker.replica.repair;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.regent.broker.client.BlockingSender;
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.RangeRepair;
+import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.broker.replica.PartitionContext;
+import io.regent.broker.replica.PartitionRegistry;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.ExponentialBackoff;
+import org.apache.kafka.common.utils.ThreadUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Decides when the {@link RepairJob} of each damaged log runs: at once when its situation changes, and otherwise with a
+ * back-off. Any thread may call it. Its thread exists only while a log is damaged, and connections only during a round.
+ */
+public final class Repairer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Repairer.class);
+
+    private static final ExponentialBackoff PAUSES = new ExponentialBackoff(100, 2, 30_000, 0);
+
+    /** The first timeout is short, so that a hanging broker leaves time to ask another before a leader hands over. */
+    private static final ExponentialBackoff TIMEOUTS = new ExponentialBackoff(400, 2, 5_000, 0);
+
+    private static final long IDLE_THREAD_MS = 5_000;
+    private static final long CLOSE_TIMEOUT_MS = 10_000;
+
+    private final PartitionContext context;
+    private final PartitionRegistry partitions;
+    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
+            1, ThreadUtils.createThreadFactory("log-repairer", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final Set<TopicPartition> damaged = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+
+    /** Used only by the executor. */
+    private final Map<TopicPartition, RepairJob> jobs = new HashMap<>();
+
+    private volatile Set<String> givenUp = Set.of();
+    private volatile Optional<BlockingSender> sender = Optional.empty();
+
+    public Repairer(PartitionContext context, PartitionRegistry partitions) {
+        this.context = context;
+        this.partitions = partitions;
+        executor.setKeepAliveTime(IDLE_THREAD_MS, TimeUnit.MILLISECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /** Begins to watch the logs, which must be loaded. */
+    public void start() {
+        context.logs().addDamageListener(this::watchIfDamaged);
+        context.metadata().addListener((now, deleted) -> wake());
+        context.logs().allLogs().forEach(log -> watchIfDamaged(log.topicPartition()));
+    }
+
+    /** Sets the ranges that the operator gives up, each in the form {@code orders-0:1470-1479}. */
+    public void giveUp(List<String> ranges) {
+        givenUp = Set.copyOf(ranges);
+        wake();
+    }
+
+    /** Must be called when roles have changed. It does not block. */
+    public void wake() {
+        if (!damaged.isEmpty() && isWoken.compareAndSet(false, true)) {
+            executor.execute(() -> {
+                isWoken.set(false);
+                List.copyOf(damaged).forEach(this::review);
+            });
+        }
+    }
+
+    private void watchIfDamaged(TopicPartition id) {
+        if (isDamaged(id)) {
+            damaged.add(id);
+        }
+        wake();
+    }
+
+    private boolean isDamaged(TopicPartition id) {
+        return context.logs()
+                .getLog(id)
+                .filter(log -> !log.damage().rangesAndDoubts().isEmpty())
+                .isPresent();
+    }
+
+    /** Replaces the log's job if its situation has changed. */
+    private void review(TopicPartition id) {
+        if (!isDamaged(id)) {
+            jobs.remove(id);
+            damaged.remove(id);
+            // Damage may have been noted just before the removal.
+            watchIfDamaged(id);
+            return;
+        }
+        Optional<RepairJob> former = Optional.ofNullable(jobs.get(id));
+        Optional<RepairJob.Situation> now = situationOf(id);
+        if (now.isEmpty()) {
+            jobs.remove(id);
+        } else if (!now.equals(former.map(RepairJob::situation))) {
+            RepairJob job = new RepairJob(now.get(), context.logs().cleaner(), former);
+            jobs.put(id, job);
+            executor.execute(() -> runIfCurrent(id, job));
+        }
+    }
+
+    /** Returns nothing until the replica has a role, and the ISR of that role is announced. */
+    private Optional<RepairJob.Situation> situationOf(TopicPartition id) {
+        return partitions
+                .find(id)
+                .flatMap(own -> context.metadata()
+                        .current()
+                        .partition(id)
+                        .filter(state -> state.leaderEpoch() >= own.leaderEpoch())
+                        .flatMap(state -> own.log().map(log -> situationOf(log, state))));
+    }
+
+    private RepairJob.Situation situationOf(PartitionLog log, PartitionMetadata state) {
+        return new RepairJob.Situation(
+                log,
+                log.damage().rangesAndDoubts(),
+                state.leaderEpoch(),
+                state.isr().stream()
+                        .filter(broker -> broker != context.brokerId())
+                        .toList(),
+                log.damage().ranges().stream()
+                        .filter(range -> givenUp.contains(log.topicPartition() + ":" + range.offsets()))
+                        .toList());
+    }
+
+    private void runIfCurrent(TopicPartition id, RepairJob job) {
+        review(id);
+        if (!job.equals(jobs.get(id)) || executor.isShutdown()) {
+            return;
+        }
+        long pauseMs = PAUSES.backoff(job.rounds());
+        try (BlockingSender own = new BlockingSender(
+                "broker-" + context.brokerId() + "-repairer",
+                context.settings().outgoing(),
+                (int) TIMEOUTS.backoff(job.rounds()),
+                context.settings().fetchers().sockets(),
+                context.time())) {
+            sender = Optional.of(own);
+            job.runRound(broker -> sourceAt(broker, own, job.situation()));
+        } catch (RuntimeException | Error e) {
+            LOG.atLevel(job.rounds() == 1 ? Level.ERROR : Level.DEBUG)
+                    .setCause(e)
+                    .log("Failed to repair {}; retrying", id);
+        }
+        sender = Optional.empty();
+        var unused = executor.schedule(() -> runIfCurrent(id, job), pauseMs, TimeUnit.MILLISECONDS);
+    }
+
+    private RangeRepair.Source sourceAt(int broker, BlockingSender through, RepairJob.Situation situation) {
+        return (offset, maxBytes) -> {
+            Node node = context.metadata()
+                    .current()
+                    .node(broker, context.settings().interBrokerListener())
+                    .orElseThrow(() -> new IOException("it is offline"));
+            return new ReplicaSource(
+                            through,
+                            () -> executor.isShutdown() ? 0 : Long.MAX_VALUE,
+                            node,
+                            situation.log(),
+                            situation.leaderEpoch())
+                    .fetch(offset, maxBytes);
+        };
+    }
+
+    /** Ends the thread without an interrupt, which would close the file that it uses. */
+    @Override
+    public void close() {
+        executor.shutdown();
+        sender.ifPresent(BlockingSender::wakeup);
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(executor, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+            LOG.info("A repair is still running. It ends when its log is closed, and is repeated after the next start");
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.regent.broker.replica.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.regent.broker.log.LogFixture;
+import io.regent.broker.log.RangeRepair;
+import io.regent.broker.log.RepairableLog;
+import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.replica.control.TestBroker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.Records;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+class RepairJobTest {
+    private static final RangeRepair.Source DENYING = failing(Errors.TOPIC_AUTHORIZATION_FAILED);
+    private static final RangeRepair.Source DAMAGED = failing(Errors.KAFKA_STORAGE_ERROR);
+    private static final RangeRepair.Source NOT_READY = failing(Errors.UNKNOWN_LEADER_EPOCH);
+
+    @AutoClose
+    private RepairableLog own;
+
+    @AutoClose
+    private RepairableLog sound;
+
+    @AutoClose
+    private TestBroker broker;
+
+    private final ch.qos.logback.classic.Logger logger =
+            (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(RepairJob.class);
+    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+
+    @BeforeEach
+    void open(@TempDir Path root) {
+        broker = new TestBroker(9, root.resolve("broker"));
+        own = new RepairableLog(root.resolve("own"));
+        sound = new RepairableLog(root.resolve("sound"));
+        own.fill(offset -> RepairableLog.pair(offset, 5, 10));
+        sound.fill(offset -> RepairableLog.pair(offset, 5, 10));
+        warnings.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(warnings);
+    }
+
+    @AfterEach
+    void restoreLogger() {
+        logger.detachAppender(warnings);
+        logger.setLevel(null);
+    }
+
+    private static RangeRepair.Source failing(Errors error) {
+        var topic = new FetchResponseData.FetchableTopicResponse()
+                .setPartitions(List.of(FetchResponse.partitionResponse(0, error)));
+        return (offset, maxBytes) -> ReplicaSource.recordsOf(
+                new FetchResponse(new FetchResponseData().setResponses(List.of(topic))), offset);
+    }
+
+    private void run(int rounds, List<DamagedRange> givenUp, RangeRepair.Source... sources) {
+        var situation = new RepairJob.Situation(
+                own.log(),
+                own.findDamage(),
+                5,
+                IntStream.range(0, sources.length).boxed().toList(),
+                givenUp);
+        RepairJob job = new RepairJob(situation, broker.context.logs().cleaner(), Optional.empty());
+        for (int i = 0; i < rounds; i++) {
+            job.runRound(id -> sources[id]);
+        }
+    }
+
+    @Test
+    void aDenialIsLoggedOnceAndDeletesNothing() throws IOException {
+        own.flip(6, 40);
+        run(10, List.of(), DENYING);
+        assertThat(warnings.list).singleElement().asString().contains("6-7 of orders-0", "READ");
+        assertThat(own.log().damage().ranges()).hasSize(1);
+    }
+
+    @Test
+    void aRangeThatIsGivenUpIsRepairedIfAnyReplicaHasIt() throws IOException {
+        own.flip(6, 40);
+        run(1, own.findDamage(), DAMAGED, NOT_READY, sound);
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(24);
+    }
+
+    @Test
+    void aRangeIsDiscardedOnlyOnceAllReplicasHaveRefused() throws IOException {
+        own.flip(6, 40);
+        run(10, own.findDamage(), DAMAGED, NOT_READY);
+        assertThat(own.log().damage().ranges()).hasSize(1);
+        run(1, own.findDamage(), DAMAGED, DAMAGED);
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(22);
+    }
+
+    @Test
+    void aDoubtThatNobodySettlesIsDroppedSilently() throws IOException {
+        own.flip(18, Records.LOG_OVERHEAD);
+        assertThat(own.findDamage()).extracting(DamagedRange::kind).containsExactly(DamagedRange.Kind.DOUBTFUL_EPOCH);
+        run(RepairJob.LASTING_ROUNDS, List.of(), DENYING, NOT_READY);
+        assertThat(own.log().damage().rangesAndDoubts()).isEmpty();
+        assertThat(warnings.list).isEmpty();
+    }
+}

@@ -1,0 +1,12 @@
+package io.regent.broker.log;
+
+import java.io.IOException;
+
+/** A damaged range cannot be repaired from a replica, and a further attempt would probably end in the same way. */
+public final class UnrepairableException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    public UnrepairableException(String reason) {
+        super(reason);
+    }
+}

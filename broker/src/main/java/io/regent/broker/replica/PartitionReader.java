@@ -2,6 +2,7 @@ package io.regent.broker.replica;
 
 import io.regent.broker.log.PartitionLog;
 import java.util.Optional;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
@@ -146,17 +147,22 @@ public final class PartitionReader {
     /** OffsetsForLeaderEpoch: the largest epoch here up to the given one, and where it ends (KIP-101, KIP-279). */
     public EpochEndOffset lastOffsetForLeaderEpoch(
             Optional<Integer> currentLeaderEpoch, int leaderEpoch, boolean onlyLeader) {
-        EpochEndOffset result =
-                new EpochEndOffset().setPartition(partition.topicPartition().partition());
-        return partition.underRead(() -> {
+        return partition.read(() -> {
+            EpochEndOffset result =
+                    new EpochEndOffset().setPartition(partition.topicPartition().partition());
             Errors error = epochError(currentLeaderEpoch);
             Optional<PartitionLog> log = onlyLeader ? partition.leaderLog() : partition.log();
             if (error != Errors.NONE || log.isEmpty()) {
                 return result.setErrorCode((error != Errors.NONE ? error : Errors.NOT_LEADER_OR_FOLLOWER).code());
             }
-            log.get()
-                    .endOffsetForEpoch(leaderEpoch)
-                    .ifPresent(end -> result.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset()));
+            try {
+                log.get()
+                        .endOffsetForEpoch(leaderEpoch)
+                        .ifPresent(
+                                end -> result.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.offset()));
+            } catch (KafkaStorageException e) {
+                result.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code());
+            }
             return result;
         });
     }

@@ -208,6 +208,7 @@ final class ControlRequestProcessor {
         }
         Partition partition = partitions.getOrCreate(topicPartition);
         Optional<Uuid> wantedId = round.topicId(state.topicName());
+        wantedId.ifPresent(id -> repairTopicId(topicPartition, id));
         Optional<Uuid> ownId = partition.topicId();
         if (wantedId.isPresent() && ownId.isPresent() && !wantedId.equals(ownId)) {
             if (!strays.isOfFormerTopic(state, ownId.get())) {
@@ -231,6 +232,16 @@ final class ControlRequestProcessor {
         return stale
                 ? settleKnownEpoch(partition, state, wantedId, ownId)
                 : takeRole(round, partition, state, wantedId);
+    }
+
+    private void repairTopicId(TopicPartition partition, Uuid id) {
+        if (!hasLog(partition, Optional.of(id))
+                && context.logs()
+                        .getLog(partition)
+                        .filter(log -> log.repairTopicId(id))
+                        .isPresent()) {
+            LOG.warn("The stored topic id of {} had a flipped bit, and has been corrected to {}", partition, id);
+        }
     }
 
     /**

@@ -447,8 +447,15 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             Partition partition, PartitionLog log, FetchState state, FetchResponseData.PartitionData data) {
         FetchResponseData.EpochEndOffset diverging = data.divergingEpoch();
         OffsetAndEpoch leaderEnd = new OffsetAndEpoch(diverging.endOffset(), diverging.epoch());
+        if (diverging.endOffset() < log.highWatermark()) {
+            log.verifyEpochsOnce();
+        }
         long offset = Truncation.offset(
                 leaderEnd, log.endOffsetForEpoch(diverging.epoch()), log.logEndOffset(), state.offset());
+        if (log.latestEpoch().isPresent() && !state.atEndOf(log).isSamePosition(state)) {
+            // The epochs have been corrected, so the leader has compared a wrong one.
+            return state.atEndOf(log);
+        }
         LOG.info(
                 "Truncating {} from {} to {}: the leader's epoch {} ends at {}",
                 partition.topicPartition(),
@@ -489,6 +496,9 @@ record PartitionReplication(LeaderEndpoint leader, PartitionContext context, Exp
             truncateOrRefetch(ownLog(partition, state), log, leaderEnd, leaderStart);
         } else if (leaderStart > end) {
             restartAtLeaderStart(ownLog(partition, state), log, leaderStart);
+        } else {
+            // The offset is in range, so the leader does not know this log's last epoch.
+            log.verifyEpochsOnce();
         }
         return pausedIfStuck(
                 partition,

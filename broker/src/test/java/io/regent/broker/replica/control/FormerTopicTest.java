@@ -9,6 +9,7 @@ import static io.regent.broker.replica.control.TestRecords.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.Node;
@@ -108,6 +109,22 @@ class FormerTopicTest {
         assertThat(broker.leaderAndIsr(state(1, 8, 80, List.of(1)))).isEqualTo(Errors.NONE);
         assertThat(values(broker.replicas.partitions().log(PARTITION).orElseThrow()))
                 .containsExactly("former");
+    }
+
+    @Test
+    void aFlippedBitInTheStoredIdMakesNoOtherTopic() throws Exception {
+        Path file = Files.writeString(
+                dir.resolve("orders-0/partition.metadata"), "version: 0\ntopic_id: q3Sh-9_ISia_zwGINzRvyQ");
+        restart();
+        broker.topicIds.put(TOPIC, Uuid.fromString("q0Sh-9_ISia_zwGINzRvyQ"));
+        assertThat(broker.leaderAndIsr(state(1, 6, 60, List.of(1, 2)))).isEqualTo(Errors.INCONSISTENT_TOPIC_ID);
+
+        broker.topicIds.put(TOPIC, Uuid.fromString("q1Sh-9_ISia_zwGINzRvyQ"));
+        assertThat(broker.leaderAndIsr(state(1, 6, 60, List.of(1, 2)))).isEqualTo(Errors.NONE);
+
+        assertThat(values(broker.replicas.partitions().log(PARTITION).orElseThrow()))
+                .containsExactly("former");
+        assertThat(file).content().endsWith("q1Sh-9_ISia_zwGINzRvyQ");
     }
 
     @Test

@@ -2,13 +2,14 @@ package io.regent.broker.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.files.MetadataFiles;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
@@ -41,10 +42,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
     private final Object writing = new Object();
     private final Runnable backgroundWrite = this::flushUnlessOffline;
 
-    // These two fields are replaced when the log's directory is renamed.
-    @GuardedBy("writing")
-    private Consumer<List<EpochEntry>> target = super::write;
-
+    /** The log's directory, which changes when it is renamed. */
     @GuardedBy("writing")
     private File dir;
 
@@ -180,7 +178,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
             }
             boolean flushes = !durable || !newest.equals(stored);
             if (!newest.equals(stored)) {
-                target.accept(newest);
+                store(dir, newest);
                 stored = newest;
             } else if (!durable) {
                 File current = dir;
@@ -199,6 +197,16 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         }
     }
 
+    private void store(File in, List<EpochEntry> epochs) {
+        try {
+            MetadataFiles.writeEpochs(in, epochs);
+        } catch (IOException e) {
+            String message = "Cannot write the leader epochs in " + in;
+            environment.failuresIn(logDir).maybeAddOfflineLogDir(logDir, message, e);
+            throw new KafkaStorageException(message, e);
+        }
+    }
+
     /**
      * Renames the directory while no write is in progress. Later writes go to the new directory, even after
      * {@link #abandon}.
@@ -207,7 +215,6 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         synchronized (writing) {
             rename.run();
             dir = newDir;
-            target = new LeaderEpochCheckpointFile(newFile(newDir), environment.failuresIn(logDir))::write;
             synchronized (this) {
                 abandoned = false;
             }

@@ -5,6 +5,7 @@ import io.regent.broker.log.files.LogDirNames;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ScheduledFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -48,7 +49,7 @@ final class LogEpochs extends LeaderEpochFileCache {
      * Begins a leader's epoch at the log end. The epoch is written only once it has records, because Kafka and Regent
      * both discard an epoch without records when they open a log. No append may run meanwhile.
      */
-    void begin(int epoch, long endOffset) {
+    synchronized void begin(int epoch, long endOffset) {
         if (latestEpoch().orElse(-1) != epoch) {
             checkpoint.omit(new EpochEntry(epoch, endOffset));
             add(epoch, endOffset);
@@ -56,7 +57,7 @@ final class LogEpochs extends LeaderEpochFileCache {
     }
 
     /** Removes the epoch of the last {@link #begin}, unless it has got records. No append may run meanwhile. */
-    void dropUnused() {
+    synchronized void dropUnused() {
         EpochEntry unused = checkpoint.omitted();
         if (unused != null) {
             truncateFromEndAsyncFlush(unused.startOffset);
@@ -158,9 +159,35 @@ final class LogEpochs extends LeaderEpochFileCache {
 
     /** Replaces this log's epochs with those of another log. */
     void copyFrom(LogEpochs other) {
+        set(other.epochEntries());
+    }
+
+    /**
+     * Replaces the epochs, unless they are no longer the expected ones. The caller holds the log's lock. The queries
+     * below are synchronized so that they never see half of the new list.
+     */
+    synchronized boolean replace(List<EpochEntry> expected, List<EpochEntry> entries) {
+        boolean isExpected = epochEntries().equals(expected);
+        if (isExpected) {
+            set(entries);
+        }
+        return isExpected;
+    }
+
+    private void set(List<EpochEntry> entries) {
         clear();
-        checkpoint.write(other.epochEntries());
-        assign(other.epochEntries());
+        checkpoint.write(entries);
+        assign(entries);
+    }
+
+    @Override
+    public synchronized OptionalInt latestEpoch() {
+        return super.latestEpoch();
+    }
+
+    @Override
+    public synchronized Map.Entry<Integer, Long> endOffsetFor(int epoch, long logEndOffset) {
+        return super.endOffsetFor(epoch, logEndOffset);
     }
 
     /** Stops all writes of the checkpoint file. See {@link EpochCheckpoint#abandon}. */

@@ -62,7 +62,6 @@ public final class LogLoader {
     /** What the checkpoint files say. */
     private final Checkpoints stored;
 
-    /** What recovery assumes: that nothing was flushed, if the leader epochs must be read from the records. */
     private final Checkpoints origin;
 
     private final LogEnvironment environment;
@@ -139,19 +138,19 @@ public final class LogLoader {
             LogListing listing,
             LogConfig config,
             Checkpoints stored,
-            Optional<List<EpochEntry>> storedEpochs,
+            List<EpochEntry> storedEpochs,
             LogEnvironment environment)
             throws IOException {
         this.dir = listing.dir();
         this.listing = listing;
         this.config = config;
         this.stored = stored;
-        this.origin = storedEpochs.isPresent() ? stored : new Checkpoints(false, stored.logStartOffset(), 0L);
+        this.origin = stored;
         this.environment = environment;
         this.topicPartition = LogDirNames.parse(dir);
         this.segments = new LogSegments(topicPartition);
         this.files = new SegmentFiles(environment, segments);
-        this.epochs = LogEpochs.open(dir, storedEpochs.orElse(List.of()), environment, origin.clean());
+        this.epochs = LogEpochs.open(dir, storedEpochs, environment, origin.clean());
     }
 
     /**
@@ -173,12 +172,15 @@ public final class LogLoader {
             throws IOException {
         LogListing listing = LogListing.of(dir);
         Optional<Uuid> storedId = MetadataFiles.readTopicId(listing);
-        Optional<List<EpochEntry>> storedEpochs = MetadataFiles.readEpochs(listing);
+        List<EpochEntry> storedEpochs = MetadataFiles.readEpochs(listing);
         LogLoader loader = new LogLoader(listing, config, origin, storedEpochs, environment);
         SegmentStore.LoadedLog loaded = LogEnvironment.readingFiles(loader::load);
         SegmentStore store = new SegmentStore(dir, config, loader.segments, environment, loaded);
         PartitionLog log = new PartitionLog(environment, store, loader.epochs, loader.producers, loaded, storedId);
         log.tombstones().load(listing);
+        if (storedEpochs.isEmpty() && loaded.recoveryPoint() > log.logStartOffset()) {
+            log.restoreEpochs();
+        }
         if (loader.lacksAbort) {
             log.damage().doubtTransactionsFrom(log.logStartOffset());
         }

@@ -12,6 +12,7 @@ import io.regent.broker.log.disk.FileShortage;
 import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.broker.log.files.DamageNotes;
 import io.regent.broker.log.files.LogDirNames;
+import io.regent.broker.log.files.MetadataFiles;
 import io.regent.common.Blocking;
 import io.regent.common.HealthFinding;
 import io.regent.common.Invariant;
@@ -58,6 +59,7 @@ public final class PartitionLog {
     private final LogEnvironment environment;
     private final SegmentStore store;
     private final LogEpochs epochs;
+    private final EpochVerification epochVerification;
     private final LogProducers logProducers;
     private final BatchChecks checks;
     private final LogDamage damage;
@@ -104,6 +106,7 @@ public final class PartitionLog {
         this.timeIndexes = new TimeIndexChecks(store, batches, damage, environment.clock());
         this.timestampSearch = new TimestampSearch(store, epochs, watermarks, timeIndexes, batches);
         this.blockedRetention = new BlockedRetention(store, watermarks, maintenance);
+        this.epochVerification = new EpochVerification(store, epochs, damage, watermarks::logStartOffset);
         this.savedLogStart = loaded.logStartOffset();
         this.metadataFile = metadataFile();
         this.topicId = storedTopicId;
@@ -179,6 +182,19 @@ public final class PartitionLog {
                 topicId = Optional.of(id);
             }
         }
+    }
+
+    /** Replaces a topic id that a flipped bit has made of the given one. Returns false if the log has any other id. */
+    public boolean repairTopicId(Uuid id) {
+        if (topicId.filter(own -> MetadataFiles.differInOneBit(own, id)).isEmpty()) {
+            return false;
+        }
+        synchronized (lock) {
+            writeTopicId();
+            topicId = Optional.empty();
+            assignTopicId(id);
+        }
+        return true;
     }
 
     private void writeTopicIdIfOpen() {
@@ -428,9 +444,33 @@ public final class PartitionLog {
         return epochs.latestEpoch();
     }
 
-    /** Returns the largest known epoch that is at most {@code leaderEpoch}, with its end offset (KIP-101, KIP-279). */
+    /** Compares the leader epochs with a few batches of each, and corrects them. It waits for the disk. */
+    public void verifyEpochs() {
+        epochVerification.run(false);
+    }
+
+    /** As {@link #verifyEpochs}, unless that was done since the log was opened. */
+    public void verifyEpochsOnce() {
+        if (epochVerification.isDueFrom(0)) {
+            verifyEpochs();
+        }
+    }
+
+    /** Derives the leader epochs of a log whose checkpoint had none, although records were flushed. */
+    void restoreEpochs() {
+        epochVerification.run(true);
+    }
+
+    /**
+     * Returns the largest known epoch that is at most {@code leaderEpoch}, with its end offset (KIP-101, KIP-279). The
+     * first result that could truncate records from before the log was opened waits for {@link #verifyEpochs}.
+     */
     public Optional<OffsetAndEpoch> endOffsetForEpoch(int leaderEpoch) {
         var found = epochs.endOffsetFor(leaderEpoch, logEndOffset());
+        if (epochVerification.isDueFrom(found.getKey() == leaderEpoch ? found.getValue() : 0)) {
+            verifyEpochs();
+            found = epochs.endOffsetFor(leaderEpoch, logEndOffset());
+        }
         return found.getValue() == OffsetsForLeaderEpochResponse.UNDEFINED_EPOCH_OFFSET
                 ? Optional.empty()
                 : Optional.of(new OffsetAndEpoch(found.getValue(), found.getKey()));

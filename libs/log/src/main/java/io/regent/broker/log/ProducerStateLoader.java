@@ -42,11 +42,14 @@ final class ProducerStateLoader {
      * Rebuilds the state as of {@code lastOffset}.
      *
      * @param cleanWithoutSnapshots the log was closed cleanly; then the absence of any snapshot means that it never had
-     *     a producer worth remembering, and nothing is scanned
+     *     a producer worth remembering, and nothing is scanned. A log with one segment is scanned, since it may have
+     *     lost its only snapshot
      */
     void rebuild(ProducerStates producers, long logStartOffset, long lastOffset, boolean cleanWithoutSnapshots)
             throws IOException {
-        if (cleanWithoutSnapshots && producers.snapshots().latestOffset().isEmpty()) {
+        if (cleanWithoutSnapshots
+                && producers.snapshots().latestOffset().isEmpty()
+                && segments.values(logStartOffset, lastOffset).size() != 1) {
             for (long offset : snapshotOffsets(lastOffset).stream().sorted().toList()) {
                 producers.setEndOffset(offset);
                 producers.takeSnapshot();

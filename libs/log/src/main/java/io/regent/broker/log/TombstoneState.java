@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.utils.Crc32C;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -46,11 +47,17 @@ public final class TombstoneState {
             if (lines.size() < 3 || !lines.getFirst().equals(VERSION)) {
                 throw new IOException("Expected version " + VERSION + " and two offsets");
             }
-            return new Stored(Long.parseLong(lines.get(1)), Long.parseLong(lines.get(2)));
+            Stored found = new Stored(Long.parseLong(lines.get(1)), Long.parseLong(lines.get(2)));
+            // Older releases neither write nor read the fourth line.
+            if (lines.size() > 3 && !text.startsWith(found.format())) {
+                throw new IOException("The checksum is wrong");
+            }
+            return found;
         }
 
         String format() {
-            return VERSION + "\n" + removedBelow + "\n" + heldFrom + "\n";
+            String text = VERSION + "\n" + removedBelow + "\n" + heldFrom + "\n";
+            return text + Crc32C.compute(Utils.utf8(text), 0, text.length()) + "\n";
         }
     }
 

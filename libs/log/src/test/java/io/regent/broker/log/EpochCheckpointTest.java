@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.log.disk.PacedWrites;
+import io.regent.broker.log.files.CheckedLines;
 import io.regent.broker.log.files.LogListing;
 import io.regent.broker.log.files.MetadataFiles;
 import java.io.IOException;
@@ -26,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EpochCheckpointTest {
-    private static final String RAISED = "0\n1\n" + EPOCH + " 1\n";
+    private static final String RAISED = "0\n1\n"
+            + new CheckedLines<>(LeaderEpochCheckpointFile.FORMATTER).toString(new EpochEntry(EPOCH, 1)) + "\n";
 
     @TempDir
     Path logDir;
@@ -120,10 +122,7 @@ class EpochCheckpointTest {
     @Test
     void aRaisedLogStartWaitsForItsTurn() throws IOException {
         LogEpochs epochs = LogEpochs.open(
-                fixture.dir,
-                MetadataFiles.readEpochs(LogListing.of(fixture.dir)).orElseThrow(),
-                fixture.environment,
-                true);
+                fixture.dir, MetadataFiles.readEpochs(LogListing.of(fixture.dir)), fixture.environment, true);
         epochs.assign(EPOCH, 0);
         epochs.flushPending();
         fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);

@@ -141,7 +141,7 @@ class PowerCutDamageTest {
     }
 
     @Test
-    void aFlushedGapStaysLegalWhenDamagedEpochsForceAFullRecovery() throws IOException {
+    void aFlushedGapStaysLegalWhenTheEpochsAreDamaged() throws IOException {
         foreignSegment(0);
         foreignSegment(5, 5);
         Files.writeString(LeaderEpochCheckpointFile.newFile(fixture.dir).toPath(), "damaged");

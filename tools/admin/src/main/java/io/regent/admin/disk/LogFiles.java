@@ -1,5 +1,6 @@
 package io.regent.admin.disk;
 
+import io.regent.broker.log.files.CheckedLines;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,7 +65,10 @@ public final class LogFiles {
         }
         try (BufferedReader reader = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
             return new CheckpointFile.CheckpointReadBuffer<>(
-                            file.getFileName().toString(), reader, 0, LeaderEpochCheckpointFile.FORMATTER)
+                            file.getFileName().toString(),
+                            reader,
+                            0,
+                            new CheckedLines<>(LeaderEpochCheckpointFile.FORMATTER))
                     .read();
         }
     }

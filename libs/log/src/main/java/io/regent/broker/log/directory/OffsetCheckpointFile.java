@@ -1,10 +1,15 @@
 package io.regent.broker.log.directory;
 
 import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.files.CheckedLines;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -15,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A file that keeps one offset per partition, in Kafka's format: version, count, then {@code topic partition offset}
- * lines. Any thread may call it; a write replaces the whole file atomically. It keeps no copy in memory. An invalid
- * line affects only its own partition.
+ * lines. Any thread may call it; a write replaces the whole file atomically. It keeps no copy in memory. Each line has
+ * a {@linkplain CheckedLines checksum}, and an invalid line affects only its own partition.
  */
 public final class OffsetCheckpointFile {
     public static final String RECOVERY_POINT = "recovery-point-offset-checkpoint";
@@ -26,11 +31,13 @@ public final class OffsetCheckpointFile {
 
     private static final int VERSION = 0;
     private static final Pattern SPACES = Pattern.compile("\\s+");
-    private static final Map.Entry<TopicPartition, Long> UNREADABLE = Map.entry(new TopicPartition("", -1), -1L);
+    private static final int HEADER_LINES = 2;
+    private static final CheckedLines<Map.Entry<TopicPartition, Long>> LINES = new CheckedLines<>(new Formatter());
 
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpointFile.class);
 
     private final CheckpointFile<Map.Entry<TopicPartition, Long>> file;
+    private final File path;
     private final DiskSpace space;
 
     /** The offsets that wait for room on the disk. */
@@ -38,7 +45,8 @@ public final class OffsetCheckpointFile {
 
     OffsetCheckpointFile(File logDir, String name, DiskSpace space) throws IOException {
         this.space = space;
-        this.file = new CheckpointFile<>(new File(logDir, name), VERSION, new Formatter());
+        this.path = new File(logDir, name);
+        this.file = new CheckpointFile<>(path, VERSION, LINES);
     }
 
     /** Reads a file without creating it. A missing file has no offsets. */
@@ -51,11 +59,32 @@ public final class OffsetCheckpointFile {
     /** @throws IOException when the file cannot be read, or is another kind of file */
     public Map<TopicPartition, Long> read() throws IOException {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (Map.Entry<TopicPartition, Long> entry : file.read()) {
-            offsets.put(entry.getKey(), entry.getValue());
+        for (String line : entryLines()) {
+            LINES.fromString(line)
+                    .ifPresentOrElse(
+                            entry -> offsets.put(entry.getKey(), entry.getValue()),
+                            () -> LOG.error(
+                                    "Ignoring a line of {} that is malformed or has a wrong checksum: {}",
+                                    path,
+                                    line.strip()));
         }
-        offsets.remove(UNREADABLE.getKey());
         return offsets;
+    }
+
+    /** Returns the lines after the header. If that does not fit them, only lines with a checksum count. */
+    private List<String> entryLines() throws IOException {
+        List<String> lines = Files.readAllLines(path.toPath(), StandardCharsets.ISO_8859_1);
+        List<String> header = List.of(String.valueOf(VERSION), String.valueOf(lines.size() - HEADER_LINES));
+        if (lines.isEmpty() || Collections.indexOfSubList(lines, header) == 0) {
+            return lines.stream().skip(HEADER_LINES).toList();
+        }
+        List<String> sound =
+                lines.stream().filter(CheckedLines::hasRightChecksum).toList();
+        if (sound.isEmpty()) {
+            throw new IOException(path + " does not begin with version " + VERSION + " and the number of its entries");
+        }
+        LOG.error("{} is damaged. Using only the {} entries that have a right checksum", path, sound.size());
+        return sound;
     }
 
     public void write(Map<TopicPartition, Long> offsets) throws IOException {
@@ -89,8 +118,7 @@ public final class OffsetCheckpointFile {
                 TopicPartition key = new TopicPartition(words[0], Integer.parseInt(words[1]));
                 return Optional.of(Map.entry(key, Long.parseLong(words[2])));
             } catch (NumberFormatException | IndexOutOfBoundsException e) {
-                LOG.error("Ignoring a malformed line in a checkpoint file: {}", line);
-                return Optional.of(UNREADABLE);
+                return Optional.empty();
             }
         }
     }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.common.CheckpointFile;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
@@ -31,6 +32,7 @@ public final class MetadataFiles {
 
     private static final int SMALL_BYTES = 1024;
     private static final int EPOCHS_VERSION = 0;
+    private static final CheckedLines<EpochEntry> EPOCH_LINES = new CheckedLines<>(LeaderEpochCheckpointFile.FORMATTER);
 
     private MetadataFiles() {}
 
@@ -39,10 +41,27 @@ public final class MetadataFiles {
         T parse(String text) throws IOException;
     }
 
-    /** @return empty if the file was damaged, so that the leader epochs must be read from the records */
-    public static Optional<List<EpochEntry>> readEpochs(LogListing listing) throws IOException {
+    /** @return empty if the file is missing or was damaged, so that the epochs must be read from the records */
+    public static List<EpochEntry> readEpochs(LogListing listing) throws IOException {
         File file = LeaderEpochCheckpointFile.newFile(listing.dir());
-        return listing.has(file) ? readOrDelete(file, text -> parseEpochs(file, text)) : Optional.of(List.of());
+        return listing.has(file)
+                ? readOrDelete(file, text -> parseEpochs(file, text)).orElse(List.of())
+                : List.of();
+    }
+
+    /** Replaces the leader epochs in a log's directory, and returns when they are on disk. */
+    public static void writeEpochs(File dir, List<EpochEntry> epochs) throws IOException {
+        new CheckpointFile<>(LeaderEpochCheckpointFile.newFile(dir), EPOCHS_VERSION, EPOCH_LINES).write(epochs);
+    }
+
+    /** Whether two topic ids differ in one bit of their stored form. Two random ids never do. */
+    public static boolean differInOneBit(Uuid one, Uuid other) {
+        String first = one.toString();
+        String second = other.toString();
+        return IntStream.range(0, first.length())
+                        .map(i -> Integer.bitCount(first.charAt(i) ^ second.charAt(i)))
+                        .sum()
+                == 1;
     }
 
     /** @return empty if the file is missing or was damaged, which is safe because the controller sends the id again */
@@ -76,10 +95,11 @@ public final class MetadataFiles {
     }
 
     private static List<EpochEntry> parseEpochs(File file, String text) throws IOException {
+        if (!text.isEmpty() && !text.endsWith("\n")) {
+            throw new IOException("The last line is incomplete");
+        }
         BufferedReader lines = new BufferedReader(new StringReader(text), text.length() + 1);
-        return new CheckpointFile.CheckpointReadBuffer<>(
-                        file.getPath(), lines, EPOCHS_VERSION, LeaderEpochCheckpointFile.FORMATTER)
-                .read();
+        return new CheckpointFile.CheckpointReadBuffer<>(file.getPath(), lines, EPOCHS_VERSION, EPOCH_LINES).read();
     }
 
     /** Like Kafka, this accepts later versions of the file, which may have more lines. */

@@ -189,7 +189,9 @@ class LogCleanerTest {
 
         assertThat(keysAndOffsets(log)).containsExactly("b@1", "c@3", "a@4");
         assertThat(log.logEndOffset()).isEqualTo(5);
-        assertThat(temp.resolve("cleaner-offset-checkpoint")).hasContent("0\n1\n__consumer_offsets 0 5");
+        assertThat(temp.resolve("cleaner-offset-checkpoint"))
+                .content()
+                .isEqualToNormalizingWhitespace("0\n1\n__consumer_offsets 0 5");
     }
 
     @Test

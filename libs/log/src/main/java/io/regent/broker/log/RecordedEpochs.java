@@ -163,7 +163,8 @@ record RecordedEpochs(SegmentStore store, long startOffset, long endOffset, List
     /** Returns the segment's batch with this offset, or else the nearest sound batch on either side. */
     private List<BatchHeader> around(LogSegment segment, long offset) throws IOException {
         OffsetLookup lookup = new OffsetLookup(segment, store.extentOf(segment));
-        Optional<BatchHeader> usual = lookup.byHeaders(segment.offsetIndex().lookup(offset), offset);
+        Optional<BatchHeader> usual =
+                lookup.byHeaders(segment.offsetIndex().lookup(offset), batch -> batch.lastOffset() >= offset);
         if (usual.isPresent()) {
             return List.of(usual.get());
         }

@@ -6,6 +6,7 @@ import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.log.ProducerBudget;
 import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.manager.BackgroundScan;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.metadata.PlanHead;
 import io.regent.zk.client.ZkSecurity;
@@ -70,6 +71,12 @@ public final class RegentConfigs {
             "The free space that the broker keeps on the disk of each log directory, in bytes. Below it, producers get an"
                     + " error that they retry, and other brokers lead where they can. With -1, it is a tenth of the disk, and"
                     + " at most 512 MB. With 0, there is no reserve, and a full disk takes its log directory offline.";
+
+    public static final String LOG_SCAN_BYTES_PER_SECOND_CONFIG = DynamicKeys.LOG_SCAN_BYTES_PER_SECOND;
+    private static final String LOG_SCAN_BYTES_PER_SECOND_DOC =
+            "The rate at which the broker verifies the flushed records and the indexes of each log directory in the"
+                    + " background. A pass begins three weeks after the last one, and whenever this value changes. With 0,"
+                    + " the broker verifies only what it has a reason to suspect. It can be changed while the broker runs.";
 
     public static final String UNSAFE_FAILOVER_ENABLE_CONFIG = "regent.failure.unsafe.failover.enable";
     private static final String UNSAFE_FAILOVER_ENABLE_DOC =
@@ -241,6 +248,13 @@ public final class RegentConfigs {
                         ConfigDef.Range.atLeast(DiskSpace.AUTOMATIC),
                         ConfigDef.Importance.MEDIUM,
                         DISK_RESERVE_BYTES_DOC)
+                .define(
+                        LOG_SCAN_BYTES_PER_SECOND_CONFIG,
+                        ConfigDef.Type.LONG,
+                        BackgroundScan.DEFAULT_BYTES_PER_SECOND,
+                        ConfigDef.Range.atLeast(0),
+                        ConfigDef.Importance.LOW,
+                        LOG_SCAN_BYTES_PER_SECOND_DOC)
                 .define(
                         LEADER_RECOVERY_TIMEOUT_MS_CONFIG,
                         ConfigDef.Type.LONG,

@@ -24,6 +24,7 @@ class LayersTest {
                         "io.regent.broker.log.disk",
                         "io.regent.broker.log.segment",
                         "io.regent.broker.log.files",
+                        "io.regent.broker.log.verify",
                         "io.regent.broker.log",
                         "io.regent.broker.log.directory",
                         "io.regent.broker.log.cleaner",

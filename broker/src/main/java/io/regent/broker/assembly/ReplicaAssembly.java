@@ -61,6 +61,7 @@ record ReplicaAssembly(
         follow(configuration.dynamic(), replicas);
         self.metrics().become(BrokerState.RECOVERY);
         loadLogs(configuration.feeds(), replicas, fail);
+        storage.startScan(configuration.dynamic(), parts);
         replicas.startup();
         parts.push("replicas", replicas);
         replicas.damaged().start(this::isControllerKafka);

@@ -3,8 +3,10 @@ package io.regent.broker.assembly;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;
 import io.regent.broker.config.DynamicConfig;
+import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.lifecycle.WatchedScheduler;
+import io.regent.broker.log.manager.BackgroundScan;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.common.ExpiryClock;
@@ -33,6 +35,13 @@ record Storage(KafkaScheduler scheduler, TopicTraffic traffic, LogManager logs) 
         dynamic.addListener(
                 now -> scheduler.resizeThreadPool(now.effective().getInt(ServerConfigs.BACKGROUND_THREADS_CONFIG)));
         dynamic.addListener(now -> logs.reconfigure(PartSettings.logs(fixed, now.effective())));
+    }
+
+    /** Starts to verify the logs in the background, once they are open. */
+    void startScan(DynamicConfig dynamic, ShutdownStack parts) {
+        BackgroundScan scan = parts.keep("scan of the logs", new BackgroundScan());
+        dynamic.addListener(now -> scan.setRate(now.effective().getLong(DynamicKeys.LOG_SCAN_BYTES_PER_SECOND)));
+        scan.start(logs);
     }
 
     boolean isStalled() {

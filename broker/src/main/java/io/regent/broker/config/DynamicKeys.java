@@ -37,6 +37,8 @@ public final class DynamicKeys {
     public static final String LOG_DISCARD_RANGES = "regent.log.discard.ranges";
     public static final String HANDOVER_HOLD_ENABLE = "regent.handover.hold.enable";
 
+    public static final String LOG_SCAN_BYTES_PER_SECOND = "regent.log.scan.bytes.per.second";
+
     /** Keys that exist at run time only, with their types and limits. */
     private static final ConfigDef THROTTLES = QuotaConfigs.brokerQuotaConfigs();
 
@@ -52,6 +54,7 @@ public final class DynamicKeys {
                             CleanerConfig.LOG_CLEANER_IO_BUFFER_SIZE_PROP,
                             CleanerConfig.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND_PROP,
                             CleanerConfig.LOG_CLEANER_BACKOFF_MS_PROP,
+                            LOG_SCAN_BYTES_PER_SECOND,
                             GroupKeys.CONSUMER_ASSIGNMENT_INTERVAL,
                             GroupKeys.STREAMS_ASSIGNMENT_INTERVAL,
                             HANDOVER_HOLD_ENABLE,

@@ -10,6 +10,8 @@ import io.regent.cli.Main;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
+import io.regent.it.storage.SoundLogs;
+import io.regent.local.cluster.NodeName;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -151,6 +153,9 @@ class TimePositionsIT {
                         : type.equals("LogAppendTime") ? System.currentTimeMillis() : sent)
                 .toList();
 
+        // These are the only logs that Kafka writes in every format, so the verifier is tried on them too.
+        SoundLogs.assertSound(
+                cluster.local().files().logDirs(NodeName.broker(KAFKA)).getFirst(), topic);
         checkResetAndTrim(topic, List.of(new Log(stored, 3)), day(130));
     }
 

@@ -135,6 +135,14 @@ final class RandomizedCluster implements Cluster, AutoCloseable {
                 .forEach(partition -> assertThat(truncations).noneMatch(line -> line.contains(" " + partition + " ")));
     }
 
+    /** No fault damages a flushed file, so the scans after each start and before each compaction must find nothing. */
+    void checkAlarms() {
+        for (String alarm : List.of(
+                "are damaged: the batch", "Rebuilt the index", "has failed, and continues with the other logs")) {
+            assertThat(cluster.linesWith(alarm)).as("false alarms").isEmpty();
+        }
+    }
+
     Diagnostics diagnostics() {
         return new Diagnostics(cluster.local());
     }

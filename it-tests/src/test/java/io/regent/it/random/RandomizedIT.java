@@ -38,6 +38,7 @@ class RandomizedIT {
                     run.execute(LENGTH);
                 }
                 cluster.checkTruncations();
+                cluster.checkAlarms();
             } catch (Exception | AssertionError e) {
                 String diagnostics = cluster.diagnostics().saveTo(Path.of("target", "randomized", Long.toString(SEED)));
                 throw new AssertionError(

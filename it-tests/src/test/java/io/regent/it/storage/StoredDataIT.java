@@ -12,7 +12,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.curator.test.TestingServer;
@@ -49,6 +51,32 @@ class StoredDataIT {
 
     private static InputStream open(String commit, String name) {
         return StoredDataIT.class.getResourceAsStream("/stored-by-" + commit + "/" + name);
+    }
+
+    @Test
+    void neitherTheDumpNorTheScanFindsDamageInAnyRelease() throws Exception {
+        Path root = directory;
+        Path resources = Path.of(
+                        StoredDataIT.class.getResource("/stored-by-10260f50").toURI())
+                .getParent();
+        for (Path archive : find(resources, ".*/stored-by-\\w+/\\w+\\.zip")) {
+            directory = Files.createTempDirectory(root, "release");
+            unpack(
+                    archive.getParent().getFileName().toString().replace("stored-by-", ""),
+                    archive.getFileName().toString());
+        }
+        for (Path identity : find(root, ".*/meta\\.properties")) {
+            SoundLogs.assertSound(identity.getParent(), "");
+        }
+    }
+
+    private static List<Path> find(Path root, String pattern) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            List<Path> found =
+                    all.filter(file -> file.toString().matches(pattern)).toList();
+            assertThat(found).hasSizeGreaterThan(7);
+            return found;
+        }
     }
 
     @Test

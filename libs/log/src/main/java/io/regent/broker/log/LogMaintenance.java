@@ -422,6 +422,11 @@ public final class LogMaintenance {
         }
     }
 
+    /** Keeps recovery from resuming in a segment whose indexes are about to change. */
+    void withdrawResumePoint(LogSegment segment) throws IOException {
+        resumePoints.withdrawAbove(segment.baseOffset() - 1);
+    }
+
     /** See {@link ResumePoints#unflushedBytes}. */
     public long unflushedBytes() {
         return resumePoints.unflushedBytes();

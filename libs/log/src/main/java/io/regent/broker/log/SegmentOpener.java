@@ -2,6 +2,7 @@ package io.regent.broker.log;
 
 import io.regent.broker.log.batch.IndexRoom;
 import io.regent.broker.log.files.ResumePoint;
+import io.regent.broker.log.segment.MappingSegment;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,12 +52,18 @@ final class SegmentOpener {
      * these files can be rewritten. The given segment must be neither changed nor closed afterwards.
      */
     static LogSegment withUnmappedIndexes(LogSegment segment, LogConfig config, Time time) {
+        return withUnmappedIndexes(segment, segment.log(), segment.txnIndex(), config, time);
+    }
+
+    /** The same for a segment whose records or transaction index have been opened anew. */
+    static LogSegment withUnmappedIndexes(
+            LogSegment segment, FileRecords records, TransactionIndex transactions, LogConfig config, Time time) {
         return open(
-                segment.log(),
+                records,
                 segment.baseOffset(),
                 segment.offsetIndexFile(),
                 segment.timeIndexFile(),
-                segment.txnIndex(),
+                transactions,
                 config,
                 IndexRoom.bytesFor(segment.size(), config.indexInterval),
                 time);
@@ -125,7 +132,7 @@ final class SegmentOpener {
             long indexBytes,
             Time time) {
         int maxIndexBytes = Math.clamp(indexBytes, config.maxIndexSize, Integer.MAX_VALUE);
-        return new LogSegment(
+        return new MappingSegment(
                 records,
                 LazyIndex.forOffset(offsetIndex, baseOffset, maxIndexBytes),
                 LazyIndex.forTime(timeIndex, baseOffset, maxIndexBytes),

@@ -30,6 +30,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.utils.OperatingSystem;
@@ -41,6 +42,7 @@ import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.TimestampOffset;
+import org.apache.kafka.storage.internals.log.TransactionIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -719,13 +721,32 @@ public final class SegmentStore {
         assert isLocked();
         // An index that is mapped again takes its whole file for entries.
         segment.offsetIndex().trimToValidSize();
-        LogSegment reopened = SegmentOpener.withUnmappedIndexes(segment, config, environment.time());
+        return reopen(segment, segment.log(), segment.txnIndex());
+    }
+
+    /** Replaces the object of a segment whose files were replaced. Its indexes must end with their last entries. */
+    LogSegment reopen(LogSegment segment, FileRecords records, TransactionIndex transactions) {
+        assert isLocked();
+        LogSegment reopened =
+                SegmentOpener.withUnmappedIndexes(segment, records, transactions, config, environment.time());
         segments.add(reopened);
         if (reopened.equals(active())) {
             indexesHaveRoom = false;
             restartAt(endOffset());
         }
         return reopened;
+    }
+
+    /** Closes a file that was replaced, once the reads in flight have had time to finish. */
+    void closeLater(AutoCloseable file) {
+        environment.removeLater(
+                "close-file", logDir, () -> Utils.closeQuietly(file, "a replaced file"), config.fileDeleteDelayMs);
+    }
+
+    /** Whether the files of the active segment's indexes must be as long as their mappings. */
+    boolean indexesHaveRoom() {
+        assert isLocked();
+        return indexesHaveRoom;
     }
 
     /** Whether the segment is still part of the log. */

@@ -126,6 +126,11 @@ public final class TimeIndexChecks {
         }
     }
 
+    /** Treats a segment as one that the log was opened with. */
+    void doubt(LogSegment segment) {
+        doubtful.put(segment, State.UNCHECKED);
+    }
+
     /** Releases the segments that have left the log. */
     void forgetRemoved() {
         doubtful.keySet().removeIf(segment -> !store.holds(segment));

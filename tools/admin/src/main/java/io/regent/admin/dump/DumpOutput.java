@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
+import io.regent.broker.log.verify.FileFindings;
 import io.regent.common.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Prints each item of a dump as one line of text or JSON, and counts the problems. It keeps no item. One thread. */
-public final class DumpOutput {
+public final class DumpOutput implements FileFindings {
     /** Ends a dump whose output cannot be written, as when {@code head} has left the pipe. */
     static final class Closed extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -46,12 +47,13 @@ public final class DumpOutput {
                         .collect(Collectors.joining(" ", type + " ", "")));
     }
 
-    /** Reports something that is unusual, but no damage. */
-    void note(Path file, String message) {
+    @Override
+    public void note(Path file, String message) {
         print("note", Document.of("file", file).with("message", message), () -> "note " + file + ": " + message);
     }
 
-    void problem(Path file, String message) {
+    @Override
+    public void problem(Path file, String message) {
         problems++;
         print("problem", Document.of("file", file).with("message", message), () -> "PROBLEM " + file + ": " + message);
     }

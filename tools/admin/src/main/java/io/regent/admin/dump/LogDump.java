@@ -1,13 +1,18 @@
 package io.regent.admin.dump;
 
 import com.google.common.collect.Comparators;
+import com.google.common.io.Closer;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.disk.LogFiles;
 import io.regent.admin.output.Document;
+import io.regent.broker.log.directory.RecordedOffsets;
 import io.regent.broker.log.files.LogDirNames;
 import io.regent.broker.log.files.SnapshotFormat;
+import io.regent.broker.log.verify.IndexFile;
+import io.regent.broker.log.verify.StoredLogVerifier;
+import io.regent.broker.log.verify.StoredSegment;
 import io.regent.common.Printable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,11 +22,17 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 
@@ -40,20 +51,25 @@ public final class LogDump {
     private final Path log;
     private final DumpOptions options;
     private final DumpOutput out;
-    private final List<Path> segments;
+    private final NavigableSet<Path> segments;
+    private final String logName;
+    private final RecordedOffsets recorded;
     private final Decoder decoder;
     private final boolean isInUse;
 
-    private LogDump(Path log, DumpOptions options, DumpOutput out) throws IOException {
+    private LogDump(Path log, DumpOptions options, DumpOutput out, Function<Path, RecordedOffsets> checkpoints)
+            throws IOException {
         this.log = log;
         this.options = options;
         this.out = out;
-        segments = segmentsIn(log);
+
         Path real = log.toRealPath();
         decoder = options.decoder().orElse(Decoder.of(real));
-        // Trying the lock would tell a running broker from a crashed one, but could make a broker's start fail.
-        isInUse = Files.exists(real.resolveSibling(".lock"))
-                && !Files.exists(real.resolveSibling(CleanShutdownFileHandler.CLEAN_SHUTDOWN_FILE_NAME));
+        logName = real.toFile().getName();
+        recorded = checkpoints.apply(Objects.requireNonNullElse(real.getParent(), real));
+        isInUse = recorded.isInUse();
+        segments = new TreeSet<>(Comparator.comparing(LogDump::name));
+        segments.addAll(segmentsIn(log));
     }
 
     /**
@@ -64,11 +80,21 @@ public final class LogDump {
     public static boolean run(List<Path> paths, DumpOptions options, DumpOutput out) {
         List<Path> targets =
                 paths.stream().flatMap(path -> expand(path).stream()).toList();
+        Map<Path, RecordedOffsets> byDirectory = new HashMap<>();
+        Function<Path, RecordedOffsets> checkpoints =
+                dir -> byDirectory.computeIfAbsent(dir, any -> new RecordedOffsets(dir, out));
         try {
-            targets.forEach(target -> dump(target, options, out));
+            targets.forEach(target -> dump(target, options, out, checkpoints));
+            for (Path path : paths) {
+                if (!targets.contains(path)) {
+                    checkpoints.apply(path.toRealPath()).verifyPresence();
+                }
+            }
             return out.finish();
         } catch (DumpOutput.Closed e) {
             return false;
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read a log directory: " + reason(e), e);
         }
     }
 
@@ -109,12 +135,13 @@ public final class LogDump {
                 .toList();
     }
 
-    private static void dump(Path target, DumpOptions options, DumpOutput out) {
+    private static void dump(
+            Path target, DumpOptions options, DumpOutput out, Function<Path, RecordedOffsets> checkpoints) {
         try {
             if (Files.isDirectory(target)) {
-                new LogDump(target, options, out).dumpDirectory();
+                new LogDump(target, options, out, checkpoints).dumpDirectory();
             } else {
-                LogDump dump = new LogDump(target.toAbsolutePath().getParent(), options, out);
+                LogDump dump = new LogDump(target.toAbsolutePath().getParent(), options, out, checkpoints);
                 dump.read(target, () -> dump.dumpFile(target));
             }
         } catch (IOException e) {
@@ -127,25 +154,61 @@ public final class LogDump {
                 "log",
                 Document.of("directory", log).with("segments", segments.size()).with("inUse", isInUse));
         SegmentDump dump = new SegmentDump(options, decoder, out);
-        segments.forEach(file -> read(file, () -> dump.dump(segment(file))));
-        for (Path file : DurableFiles.list(log)) {
-            if (name(file).endsWith(".snapshot")) {
-                read(file, () -> dumpSnapshot(file, producer -> {}));
-            } else if (file.endsWith(EPOCHS) || file.endsWith(METADATA)) {
-                read(file, () -> dumpFile(file));
-            } else if (name(file).endsWith(".index") && Files.notExists(Segment.sibling(file, ".log"))) {
-                reportMissingSegment(file);
+        StoredLogVerifier verifier = newVerifier();
+        List<Path> files = DurableFiles.list(log);
+        for (Path file : withMissingSegments(files)) {
+            if (segments.contains(file)) {
+                if (!read(file, () -> dump.dump(segment(file), verifier))) {
+                    verifier.skip();
+                }
+            } else {
+                verifier.verifyMissing(segment(file));
             }
         }
+        Map<Path, Long> reached = new TreeMap<>();
+        usableEpochs().forEach(entry -> reached.put(log.resolve(EPOCHS), entry.startOffset));
+        for (Path file : files) {
+            if (name(file).endsWith(".snapshot")) {
+                read(file, () -> dumpSnapshot(file, producer -> {}));
+                StoredSegment.offsetOf(file).ifPresent(offset -> reached.put(file, offset));
+            } else if (file.endsWith(EPOCHS) || file.endsWith(METADATA)) {
+                read(file, () -> dumpFile(file));
+            }
+        }
+        Path real = log.toRealPath();
+        withMissingSegments(files).stream()
+                .findFirst()
+                .flatMap(StoredSegment::offsetOf)
+                .ifPresent(base -> recorded.verifyStart(real, base));
+        verifier.finish().ifPresent(end -> recorded.verifyEnd(real, end, reached));
         dump.summarize(log);
     }
 
-    /** Retention and compaction remove older segments, but never the last one. */
-    private void reportMissingSegment(Path index) {
-        if (!isInUse && segment(Segment.sibling(index, ".log")).isLast()) {
-            out.problem(index, "Its segment is missing, so the end of the log is lost.");
-        } else {
-            out.note(index, "Its segment is missing.");
+    /** Returns the segments, and those of which only indexes are left. */
+    private Set<Path> withMissingSegments(List<Path> files) {
+        Set<Path> all = new TreeSet<>(segments);
+        files.stream()
+                .filter(file -> name(file).matches("\\d{20}\\.(time|txn)?index"))
+                .map(file -> StoredSegment.sibling(file, ".log"))
+                .filter(Files::notExists)
+                .forEach(all::add);
+        return all;
+    }
+
+    private StoredLogVerifier newVerifier() {
+        return new StoredLogVerifier(
+                recorded.logStart(logName), recorded.recoveryPoint(logName), usableEpochs(), isInUse, out);
+    }
+
+    /** A damaged checkpoint is no evidence, and is reported where it is printed. */
+    private List<EpochEntry> usableEpochs() {
+        Path file = log.resolve(EPOCHS);
+        try {
+            List<EpochEntry> epochs =
+                    Files.isRegularFile(file) && Files.size(file) <= MAX_TEXT_BYTES ? LogFiles.epochs(log) : List.of();
+            return ascend(epochs) ? epochs : List.of();
+        } catch (IOException | IllegalArgumentException e) {
+            return List.of();
         }
     }
 
@@ -157,7 +220,7 @@ public final class LogDump {
         switch (name(file).replaceFirst("\\.(deleted|cleaned|swap)$", "").replaceFirst(".*\\.", ".")) {
             case ".log" -> {
                 SegmentDump dump = new SegmentDump(options, decoder, out);
-                dump.dump(segment(file));
+                dump.dump(segment(file), newVerifier());
                 dump.summarize(file);
             }
             case ".index" -> dumpIndex(file, IndexFile.Kind.OFFSET);
@@ -171,18 +234,21 @@ public final class LogDump {
     }
 
     private void dumpIndex(Path file, IndexFile.Kind kind) throws IOException {
-        Segment segment = segment(Segment.sibling(file, ".log"));
+        StoredSegment segment = segment(StoredSegment.sibling(file, ".log"));
         if (segment.baseOffset().isEmpty()) {
             throw new IOException("its name must be the base offset of its segment, in 20 digits");
         }
-        try (IndexFile index = new IndexFile(segment, kind)) {
+        try (Closer files = Closer.create()) {
+            IndexFile index = segment.openIndexes(files).of(kind);
             for (var entry = index.take(); entry.isPresent(); entry = index.take()) {
                 if (options.prints(entry.get().offset(), entry.get().offset())) {
-                    out.item(kind.suffix.substring(1), entry.get().fields());
+                    out.item(
+                            kind.suffix.substring(1),
+                            new Document().with(entry.get().fields()));
                 }
             }
         }
-        read(segment.file(), () -> new SegmentDump(DumpOptions.SUMMARY, decoder, out).dump(segment));
+        read(segment.file(), () -> new SegmentDump(DumpOptions.SUMMARY, decoder, out).dump(segment, newVerifier()));
     }
 
     private void dumpSnapshot(Path file, Consumer<ProducerStateEntry> producers) throws IOException {
@@ -205,30 +271,36 @@ public final class LogDump {
         List<EpochEntry> epochs = LogFiles.epochs(log);
         epochs.forEach(entry ->
                 out.item("epoch", Document.of("leaderEpoch", entry.epoch).with("startOffset", entry.startOffset)));
-        if (!Comparators.isInStrictOrder(epochs, Comparator.comparingInt(entry -> entry.epoch))
-                || !Comparators.isInOrder(epochs, Comparator.comparingLong(entry -> entry.startOffset))) {
+        if (!ascend(epochs)) {
             out.problem(file, "Its epochs and their offsets do not ascend.");
         }
     }
 
-    private Segment segment(Path file) {
-        return new Segment(file, segments.isEmpty() || name(file).compareTo(name(segments.getLast())) >= 0, isInUse);
+    private static boolean ascend(List<EpochEntry> epochs) {
+        return Comparators.isInStrictOrder(epochs, Comparator.comparingInt(entry -> entry.epoch))
+                && Comparators.isInOrder(epochs, Comparator.comparingLong(entry -> entry.startOffset));
     }
 
-    /** A file that cannot be read is reported, and does not end the dump. */
-    private void read(Path file, Reading reading) {
+    private StoredSegment segment(Path file) {
+        return new StoredSegment(file, segments.tailSet(file, false), isInUse);
+    }
+
+    /** A file that cannot be read is reported, and does not end the dump. Returns whether it was read. */
+    private boolean read(Path file, Reading reading) {
         try {
             // Opening a named pipe would wait forever.
             if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
                 throw new IOException("it is not a regular file");
             }
             reading.run();
+            return true;
         } catch (IOException | KafkaException | IllegalArgumentException e) {
             if (isInUse && (e instanceof NoSuchFileException || e instanceof EOFException)) {
                 out.note(file, "The broker has deleted or truncated it during the dump.");
             } else {
                 out.problem(file, "It cannot be read: " + reason(e));
             }
+            return false;
         }
     }
 

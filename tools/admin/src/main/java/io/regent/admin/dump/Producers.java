@@ -38,7 +38,7 @@ final class Producers {
     }
 
     /** The first offset of the producer's open transaction. */
-    OptionalLong openSince(long id) {
+    private OptionalLong openSince(long id) {
         return byId.containsKey(id) ? byId.get(id).openSince() : OptionalLong.empty();
     }
 

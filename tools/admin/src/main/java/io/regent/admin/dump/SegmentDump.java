@@ -1,28 +1,32 @@
 package io.regent.admin.dump;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
-import com.google.common.io.Closer;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Document;
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.batch.UnreadableRecords;
+import io.regent.broker.log.verify.StoredLogVerifier;
+import io.regent.broker.log.verify.StoredSegment;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.record.CompressionType;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 
-/** Prints and verifies the segments of one log, which it must be given in their order. One thread. */
+/** Prints the segments of one log, which it must be given in their order. One thread. */
 final class SegmentDump {
     private final DumpOptions options;
     private final Decoder decoder;
     private final DumpOutput out;
     private final Producers producers = new Producers();
-    private final TransactionTracker transactions = new TransactionTracker();
+    private final Set<CompressionType> missingCodecs = EnumSet.noneOf(CompressionType.class);
     private long firstOffset = -1;
     private long lastOffset = -1;
     private long batches;
@@ -35,88 +39,59 @@ final class SegmentDump {
         this.out = out;
     }
 
-    void dump(Segment segment) throws IOException {
-        try (Closer files = Closer.create()) {
-            FileChannel channel = files.register(FileChannel.open(segment.file()));
-            // A broker writes a batch before its index entries. Count those first, so that each has its batch.
-            IndexCheck indexes = new IndexCheck(segment, files);
-            BatchReader reader = new BatchReader(segment, channel);
-            out.item(
-                    "segment",
-                    Document.of("file", segment.file())
-                            .with("baseOffset", segment.baseOffset())
-                            .with("bytes", reader.size()));
-            // Correct indexes do not match damaged batches.
-            if (dumpBatches(segment, reader, indexes)) {
-                indexes.report(out);
-            }
-        }
+    void dump(StoredSegment segment, StoredLogVerifier verifier) throws IOException {
+        Path file = segment.file();
+        out.item(
+                "segment",
+                Document.of("file", file)
+                        .with("baseOffset", segment.baseOffset())
+                        .with("bytes", Files.size(file)));
+        verifier.verify(
+                segment,
+                sound -> dumpOrReport(file, sound.batch(), sound.header().position()));
     }
 
-    /** Returns whether all batches are sound. */
-    private boolean dumpBatches(Segment segment, BatchReader reader, IndexCheck indexes) throws IOException {
-        long base = segment.baseOffset().orElse(0L);
-        boolean isSound = true;
-        long next = 0;
-        while (next < reader.size()) {
-            long position = next;
-            Optional<String> fault = Optional.empty();
-            switch (reader.at(position)) {
-                case BatchReader.Batch(RecordBatch batch) -> {
-                    fault = dumpBatch(batch, position, Math.max(base, lastOffset + 1), indexes);
-                    next += batch.sizeInBytes();
-                }
-                case BatchReader.Damage damage -> {
-                    fault = Optional.of(damage.reason());
-                    next = damage.next();
-                }
-                case BatchReader.Tail(String reason) -> {
-                    out.note(segment.file(), sentence(position, reason));
-                    next = reader.size();
-                }
-            }
-            fault.ifPresent(reason -> out.problem(segment.file(), sentence(position, reason)));
-            isSound &= fault.isEmpty();
-        }
-        return isSound;
-    }
-
-    private static String sentence(long position, String predicate) {
-        return "The batch at position " + position + " " + predicate + ".";
-    }
-
-    /** Returns what is wrong with the batch despite its correct checksum, which does not cover its offset. */
-    private Optional<String> dumpBatch(RecordBatch batch, long position, long lowestOffset, IndexCheck indexes)
-            throws IOException {
+    private void dumpOrReport(Path file, RecordBatch batch, int position) {
         try {
-            // For the old formats, both of these decompress the batch.
-            long baseOffset = batch.baseOffset();
-            int count = Objects.requireNonNullElseGet(batch.countOrNull(), () -> Iterables.size(batch));
-            boolean isPrinted = options.prints(baseOffset, batch.lastOffset());
-            if (isPrinted) {
-                out.item("batch", describe(batch, baseOffset, count, position));
-            }
-            transactions.add(batch, baseOffset);
-            if (batch.isControlBatch()) {
-                dumpMarkers(batch, isPrinted, indexes);
-            } else if (isPrinted && options.records()) {
-                LogScan.forEachRecord(batch, this::print);
-            }
-            indexes.add(batch, position);
-            producers.add(batch);
-            addToTotals(baseOffset, batch.lastOffset(), count);
-            return baseOffset < lowestOffset
-                    ? Optional.of("begins at offset " + baseOffset
-                            + ", but the segment's name and the previous batch require at least " + lowestOffset)
-                    : Optional.empty();
+            dumpBatch(batch, position);
         } catch (DumpOutput.Closed e) {
             throw e;
-        } catch (RuntimeException e) {
-            return Optional.of("has records that cannot be decoded: " + UnreadableRecords.rootCause(e));
         } catch (OutOfMemoryError e) {
             // Kafka's classes allocate whatever size a compressed record declares.
-            return Optional.of(
-                    "has a record that does not fit into this command's heap. To raise it, set REGENT_JVM_OPTS=-Xmx4g");
+            out.problem(
+                    file,
+                    "The batch at position " + position
+                            + " has a record that does not fit into this command's heap. To raise it, set REGENT_JVM_OPTS=-Xmx4g.");
+        } catch (RuntimeException | LinkageError e) {
+            Throwable cause = UnreadableRecords.rootCause(e);
+            if (Throwables.getCausalChain(e).stream().noneMatch(LinkageError.class::isInstance)) {
+                out.problem(
+                        file,
+                        "The batch at position " + position + " has records that cannot be decoded: " + cause + ".");
+            } else if (missingCodecs.add(batch.compressionType())) {
+                out.note(
+                        file,
+                        "Records in " + batch.compressionType()
+                                + " are left out, because this command cannot load that codec: " + cause
+                                + ". If the temporary directory is mounted with noexec, set REGENT_JVM_OPTS=-Djava.io.tmpdir=DIR.");
+            }
+        }
+    }
+
+    private void dumpBatch(RecordBatch batch, int position) {
+        // For the old formats, both of these decompress the batch.
+        long baseOffset = batch.baseOffset();
+        int count = Objects.requireNonNullElseGet(batch.countOrNull(), () -> Iterables.size(batch));
+        producers.add(batch);
+        addToTotals(baseOffset, batch.lastOffset(), count);
+        boolean isPrinted = options.prints(baseOffset, batch.lastOffset());
+        if (isPrinted) {
+            out.item("batch", describe(batch, baseOffset, count, position));
+        }
+        if (batch.isControlBatch()) {
+            dumpMarkers(batch, isPrinted);
+        } else if (isPrinted && options.records()) {
+            LogScan.forEachRecord(batch, this::print);
         }
     }
 
@@ -126,13 +101,10 @@ final class SegmentDump {
         }
     }
 
-    private void dumpMarkers(RecordBatch batch, boolean isPrinted, IndexCheck indexes) throws IOException {
+    private void dumpMarkers(RecordBatch batch, boolean isPrinted) {
         for (Record record : batch) {
             ControlRecordType type = ControlRecordType.parse(record.key());
-            if (type == ControlRecordType.ABORT) {
-                indexes.addAbort(
-                        batch, producers.openSince(batch.producerId()).isPresent(), transactions.maxStableOffset());
-            }
+
             if (isPrinted && (type == ControlRecordType.ABORT || type == ControlRecordType.COMMIT)) {
                 out.item(
                         "marker",

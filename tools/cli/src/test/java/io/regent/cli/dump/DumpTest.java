@@ -15,10 +15,13 @@ import io.regent.kafka4.coordinator.group.generated.ConsumerGroupMetadataValue;
 import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
@@ -126,8 +129,8 @@ class DumpTest {
     @ParameterizedTest
     @CsvSource({
         FIRST + ".log, 70, position 0 (offset 0) has a wrong checksum",
-        FIRST + ".log, 6, require at least",
-        FIRST + ".log, 8, reads batches of up to",
+        FIRST + ".log, 6, does not fit between those of its neighbours",
+        FIRST + ".log, 8, is truncated",
         FIRST + ".log, 10, is truncated",
         FIRST + ".log, 16, invalid header",
         LAST + ".log, 140, wrong checksum",
@@ -137,6 +140,10 @@ class DumpTest {
         FIRST + ".timeindex, 7, lacks the segment's largest timestamp",
         LAST + ".timeindex, 11, matches no batch",
         FIRST + ".txnindex, 9, aborted at offset 3",
+        FIRST + ".txnindex, 1, unknown version",
+        FIRST + ".txnindex, 17, wrong first offset",
+        FIRST + ".txnindex, 25, aborted at offset 3",
+        FIRST + ".log, 15, has the leader epoch 55 instead of 0",
         LAST + ".snapshot, 12, CRC",
         "leader-epoch-checkpoint, 4, do not ascend",
         "partition.metadata, 0, cannot be parsed"
@@ -171,15 +178,112 @@ class DumpTest {
     }
 
     @Test
-    void aMissingSegmentIsDamageOnlyAtTheEndOfALogThatIsNotInUse() throws IOException {
-        Files.delete(log.resolve(FIRST + ".log"));
+    void aMissingSegmentIsDamageUnlessItsDeletionShows() throws IOException {
+        Path deleted = Files.move(log.resolve(FIRST + ".log"), log.resolve(FIRST + ".log.deleted"));
+        dump(log).exitsWith(0);
+
+        Files.delete(deleted);
+        assertBlames(log.resolve(FIRST + ".log"), "its records are lost");
+
+        checkpoint("log-start", 4);
         dump(log).exitsWith(0);
 
         Files.delete(log.resolve(LAST + ".log"));
-        assertThat(dump(log).exitsWith(1).out()).contains("the end of the log is lost");
+        assertThat(dump(log).exitsWith(1).out()).contains(LAST + ".log: It is missing", "the end of the log is lost");
+    }
+
+    @ParameterizedTest
+    @CsvSource({LAST + ", 'ends at offset 4, but recovery-point'", FIRST + ", begins at offset 4"})
+    void theCheckpointsShowASegmentThatIsGoneWithItsIndexes(String segment, String message) throws IOException {
+        stopCleanly();
+        for (String suffix : List.of(".log", ".index", ".timeindex", ".txnindex")) {
+            Files.deleteIfExists(log.resolve(segment + suffix));
+        }
+
+        assertBlames(log, message);
+    }
+
+    @Test
+    void aCheckpointIsBlamedIfTheOtherFilesAgree() throws IOException {
+        stopCleanly();
+
+        assertBlames(checkpoint("replication", 7), "which ends at offset 6");
+        assertBlames(Files.writeString(checkpoint("replication", 6), "0\n1\norders 0 &\n"), "cannot be parsed");
+    }
+
+    @Test
+    void aLogThatHasVanishedSinceACleanShutdownIsReported() throws IOException {
+        stopCleanly();
+        Files.move(log, disk.resolve("other-0"));
+
+        assertBlames(log, "It is missing");
+    }
+
+    @Test
+    void theLastBatchCannotMoveUnnoticed() throws IOException {
+        flip(LAST + ".log", Files.size(log.resolve(LAST + ".log")) / 2 + 6);
+
+        assertBlames(log.resolve(LAST + ".log"), "should begin at offset 5");
+    }
+
+    @Test
+    void anOverlongBatchWithASoundOneBehindItIsNoAppend() throws IOException {
+        Files.createFile(disk.resolve(".lock"));
+        Files.write(log.resolve(LAST + ".index"), new byte[0]);
+        Files.write(log.resolve(LAST + ".timeindex"), new byte[0]);
+        flip(LAST + ".log", 9);
+
+        assertBlames(log.resolve(LAST + ".log"), "The offsets 4-4 cannot be read");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a A2, 0", "a A2 b, 1"})
+    void onlyTheLastBatchOfARunningBrokerMayLackItsAbortEntry(String history, int exitCode) throws IOException {
+        Files.createFile(disk.resolve(".lock"));
+        Files.delete(writeTransactions(history).resolve(FIRST + ".txnindex"));
+
+        dump(disk).exitsWith(exitCode);
+    }
+
+    @Test
+    void aFallingEpochIsOnlyANote() throws IOException {
+        Path restored = write(
+                "restored-0",
+                MemoryRecords.withRecords(0, Compression.NONE, 1, record(0)),
+                MemoryRecords.withRecords(1, Compression.NONE, 5, record(1)),
+                MemoryRecords.withRecords(2, Compression.NONE, 2, record(2)));
+        Files.writeString(restored.resolve("leader-epoch-checkpoint"), "0\n2\n1 0\n2 2\n");
+
+        assertThat(dump(restored).exitsWith(0).out()).contains("The leader epoch falls to 2 at offset 2");
+    }
+
+    @Test
+    void anEpochCheckpointMayLagOnlyWhileTheBrokerRuns() throws IOException {
+        assertBlames(
+                Files.writeString(log.resolve("leader-epoch-checkpoint"), "0\n1\n0 0\n"),
+                "offset 4 has the leader epoch 1");
 
         Files.createFile(disk.resolve(".lock"));
         dump(log).exitsWith(0);
+    }
+
+    @Test
+    void theTimeIndexMayDateRecordsOfFormatZero() throws IOException {
+        Path old = write(
+                "old-0",
+                MemoryRecords.withRecords((byte) 0, 0, Compression.NONE, TimestampType.CREATE_TIME, record(0)));
+        Files.write(
+                old.resolve(FIRST + ".timeindex"),
+                ByteBuffer.allocate(12).putLong(1000).array());
+
+        dump(old).exitsWith(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b a A3, 0", "a b c b A2, 1", "b | a A1, 0"})
+    void aStableOffsetThatHidesAnOpenTransactionIsDamage(String history, int hidden) throws IOException {
+        assertThat(dump(writeTransactions(history)).exitsWith(1).out())
+                .contains("hides the transaction at offset " + hidden);
     }
 
     @Test
@@ -187,7 +291,7 @@ class DumpTest {
         Files.createFile(disk.resolve(".lock"));
         resize(LAST + ".log", -3);
 
-        assertThat(dump(log).exitsWith(1).out()).contains("matches no batch");
+        assertBlames(log.resolve(LAST + ".log"), "is truncated");
     }
 
     @Test
@@ -215,9 +319,6 @@ class DumpTest {
     @CsvSource({
         "the other transaction begins after the marker, a A3 a b, 1, 3, 2",
         "only the first wrong entry is named, a A4 a A9 b, 1, 4, 2",
-        "another transaction is open, b a A3, 2, 3, 0",
-        "the oldest open transaction counts, a b c b A2, 4, 2, 1",
-        "the open transaction began in an earlier segment, b | a A1, 2, 1, 0",
         "the log is compacted, - a - A5 - b, 3, 5, 4"
     })
     void tooHighAStableOffsetIsNotedInASoundLog(String situation, String history, int marker, int stored, int right)
@@ -357,6 +458,28 @@ class DumpTest {
         PromisedJson.check("dump, lines by type", new Result(result.exitCode(), byType.toString(), result.err()));
     }
 
+    private void assertBlames(Path file, String message) {
+        assertThat(dump(disk).exitsWith(1).out()).contains("PROBLEM " + file + ": ", message, "Not sound: 1 problem.");
+    }
+
+    private void stopCleanly() throws IOException {
+        Files.createFile(disk.resolve(".kafka_cleanshutdown"));
+        checkpoint("log-start", 1);
+        checkpoint("recovery-point", 6);
+        checkpoint("replication", 6);
+        dump(disk).exitsWith(0);
+    }
+
+    private Path checkpoint(String kind, long offset) throws IOException {
+        return Files.writeString(disk.resolve(kind + "-offset-checkpoint"), "0\n1\norders 0 " + offset + "\n");
+    }
+
+    private void flip(String file, long position) throws IOException {
+        byte[] bytes = Files.readAllBytes(log.resolve(file));
+        bytes[(int) position] ^= 1;
+        Files.write(log.resolve(file), bytes);
+    }
+
     private static Result dump(Object arguments) {
         return CommandCluster.runAsTyped("dump " + arguments);
     }
@@ -386,30 +509,34 @@ class DumpTest {
     private Path writeTransactions(String history) throws IOException {
         Path directory = Files.createDirectory(disk.resolve("payments-0"));
         int offset = 0;
+        Map<Long, Integer> firstOffsets = new HashMap<>();
         for (String words : history.split(" \\| ", -1)) {
             try (LogSegment segment = open(directory, offset)) {
                 for (String word : words.split(" ", -1)) {
-                    appendWord(segment, offset++, word);
+                    appendWord(segment, offset++, word, firstOffsets);
                 }
             }
         }
         return directory;
     }
 
-    private static void appendWord(LogSegment segment, int offset, String word) throws IOException {
+    private static void appendWord(LogSegment segment, int offset, String word, Map<Long, Integer> firstOffsets)
+            throws IOException {
         char letter = word.charAt(0);
         long producer = Character.toLowerCase(letter);
         if (Character.isLowerCase(letter)) {
+            firstOffsets.putIfAbsent(producer, offset);
             append(
                     segment,
                     MemoryRecords.withTransactionalRecords(
                             offset, Compression.NONE, producer, V0, 0, 0, record(offset)));
         } else if (Character.isUpperCase(letter)) {
+            int first = Objects.requireNonNullElse(firstOffsets.remove(producer), 0);
             boolean aborts = word.length() > 1;
             var marker = new EndTransactionMarker(aborts ? ControlRecordType.ABORT : ControlRecordType.COMMIT, 0);
             append(segment, MemoryRecords.withEndTransactionMarker(offset, 1000L + offset, 0, producer, V0, marker));
             if (aborts) {
-                segment.txnIndex().append(new AbortedTxn(producer, 0, offset, Long.parseLong(word.substring(1))));
+                segment.txnIndex().append(new AbortedTxn(producer, first, offset, Long.parseLong(word.substring(1))));
             }
         }
     }

@@ -42,6 +42,9 @@ public final class SegmentWalk {
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocate(4096);
 
+    /** A larger batch is read twice, since a damaged length must not exhaust the heap. */
+    private static final int READ_ONCE_BYTES = 4 << 20;
+
     private final FileWindow file;
     private final Extent extent;
     private int position;
@@ -82,6 +85,10 @@ public final class SegmentWalk {
             return skipTo(search(), "has an invalid header, or is incomplete");
         }
         BatchHeader batch = header.get();
+        if (batch.size() <= READ_ONCE_BYTES) {
+            // The checksum would move the window past the batch's start.
+            var unused = file.slice(position, batch.size());
+        }
         if (!hasRightChecksum(batch)) {
             return skipTo(behindUnverified(batch), "has a wrong checksum");
         }

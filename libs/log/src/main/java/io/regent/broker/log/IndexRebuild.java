@@ -1,0 +1,150 @@
+package io.regent.broker.log;
+
+import com.google.common.io.Closer;
+import io.regent.broker.log.segment.BatchHeader;
+import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.SegmentWalk;
+import io.regent.broker.log.verify.TransactionCheck;
+import io.regent.broker.log.verify.TransactionTracker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.storage.internals.log.AbortedTxn;
+import org.apache.kafka.storage.internals.log.TimestampOffset;
+import org.apache.kafka.storage.internals.log.TransactionIndex;
+
+/**
+ * Derives the indexes of a segment from its batches while the log is in use. Only what is appended meanwhile is read
+ * under the log's lock. Each new file is flushed before it replaces the old one, and is right on its own, so a crash
+ * leaves each index as it was or rebuilt. Used once, by one thread.
+ */
+final class IndexRebuild {
+    /** How often the rebuild catches up with the appends before it makes them wait. */
+    private static final int CATCH_UP_ROUNDS = 3;
+
+    private final PartitionLog log;
+    private final SegmentStore store;
+    private final InspectedSegment old;
+    private final ReplacementFile offsets;
+    private final ReplacementFile times;
+    private final ReplacementFile aborts;
+    private final TransactionCheck transactions;
+    private TimestampOffset largest = TimestampOffset.UNKNOWN;
+    private long indexedTimestamp = RecordBatch.NO_TIMESTAMP;
+    private int indexedPosition;
+    private int position;
+    private long nextOffset;
+
+    /**
+     * @param tracker has reached the segment's start
+     * @param files removes the files that were not installed
+     */
+    IndexRebuild(PartitionLog log, InspectedSegment old, TransactionTracker tracker, Closer files) throws IOException {
+        this.log = log;
+        this.store = log.store();
+        this.old = old;
+        store.space().requireRoom();
+        offsets = files.register(new ReplacementFile(old.segment.offsetIndexFile()));
+        times = files.register(new ReplacementFile(old.segment.timeIndexFile()));
+        aborts = files.register(new ReplacementFile(old.segment.txnIndex().file()));
+        nextOffset = old.extent.baseOffset();
+        transactions = new TransactionCheck(nextOffset, old.indexes.aborts(), tracker, false, this::write);
+    }
+
+    /** Replaces the offset index and the time index, and on request the transaction index. */
+    void run(boolean withTransactions) throws IOException {
+        read(old::read);
+        flush();
+        // A throttled read might never catch up with the appends.
+        SegmentWalk.Source appended = old.segment.log().channel()::read;
+        for (int round = 0; round < CATCH_UP_ROUNDS; round++) {
+            read(appended);
+        }
+        synchronized (store.lock()) {
+            old.requireUnchanged();
+            read(appended);
+            transactions.skipTo(store.extentOf(old.segment).endOffset());
+            indexLargest();
+            flush();
+            log.maintenance().withdrawResumePoint(old.segment);
+            store.onDisk("replacing indexes", () -> install(withTransactions));
+        }
+        store.flushDirectory();
+    }
+
+    private void install(boolean withTransactions) throws IOException {
+        TransactionIndex former = old.segment.txnIndex();
+        // Open the file first, so that a lack of descriptors cannot leave the segment with files that were replaced.
+        TransactionIndex index =
+                withTransactions ? new TransactionIndex(old.extent.baseOffset(), aborts.path.toFile()) : former;
+        offsets.install();
+        times.install();
+        if (withTransactions) {
+            index.renameTo(former.file());
+        }
+        store.reopen(old.segment, old.segment.log(), index);
+        if (withTransactions) {
+            store.closeLater(former);
+        }
+    }
+
+    private void flush() throws IOException {
+        for (ReplacementFile file : List.of(offsets, times, aborts)) {
+            file.flush();
+        }
+    }
+
+    private void read(SegmentWalk.Source source) throws IOException {
+        SegmentWalk walk = new SegmentWalk(source, store.extentOf(old.segment), position, nextOffset);
+        while (walk.hasNext()) {
+            switch (walk.next()) {
+                case SegmentWalk.Sound sound -> add(sound.header(), sound.batch());
+                case DamagedRange range -> {
+                    if (range.endOffset() > Math.max(range.firstOffset(), log.logStartOffset())) {
+                        throw new InspectedSegment.Changed();
+                    }
+                }
+            }
+        }
+        position = walk.position();
+        nextOffset = walk.nextOffset();
+    }
+
+    private void add(BatchHeader header, RecordBatch batch) throws IOException {
+        transactions.add(header, batch);
+        if (batch.maxTimestamp() > largest.timestamp) {
+            largest = new TimestampOffset(batch.maxTimestamp(), header.lastOffset());
+        }
+        if (header.position() - indexedPosition > log.config().indexInterval) {
+            offsets.out.writeInt(relative(header.lastOffset()));
+            offsets.out.writeInt(header.position());
+            indexedPosition = header.position();
+            indexLargest();
+        }
+    }
+
+    private void indexLargest() throws IOException {
+        if (largest.timestamp > indexedTimestamp) {
+            times.out.writeLong(largest.timestamp);
+            times.out.writeInt(relative(largest.offset));
+            indexedTimestamp = largest.timestamp;
+        }
+    }
+
+    private int relative(long offset) {
+        return Math.toIntExact(offset - old.extent.baseOffset());
+    }
+
+    private void write(AbortedTxn entry) {
+        try {
+            aborts.out.writeShort(entry.version());
+            aborts.out.writeLong(entry.producerId());
+            aborts.out.writeLong(entry.firstOffset());
+            aborts.out.writeLong(entry.lastOffset());
+            aborts.out.writeLong(entry.lastStableOffset());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.regent.broker.log;
+
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
+
+/**
+ * A file that is written beside one of a segment, and then takes its place. Until then it has the suffix of deleted
+ * files, so that any broker removes it after a crash. Used by one thread.
+ */
+final class ReplacementFile implements Closeable {
+    private static final AtomicLong NUMBERS = new AtomicLong();
+
+    final Path path;
+    final DataOutputStream out;
+    private final Path target;
+    private final FileChannel channel;
+
+    ReplacementFile(File replaced) throws IOException {
+        target = replaced.toPath();
+        path = Path.of(replaced + ".new" + NUMBERS.incrementAndGet() + LogFileUtils.DELETED_FILE_SUFFIX);
+        channel = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+    }
+
+    /** Forces the content to the disk. It fails if the log's directory has been renamed, as the installation would. */
+    void flush() throws IOException {
+        out.flush();
+        channel.force(true);
+        if (Files.notExists(path)) {
+            throw new InspectedSegment.Changed();
+        }
+    }
+
+    void install() throws IOException {
+        Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Removes the file, unless it has been installed. */
+    @Override
+    public void close() throws IOException {
+        channel.close();
+        Files.deleteIfExists(path);
+    }
+}

@@ -1,0 +1,60 @@
+package io.regent.broker.log.segment;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.FileRecords;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.storage.internals.log.AbstractIndex;
+import org.apache.kafka.storage.internals.log.LazyIndex;
+import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.OffsetIndex;
+import org.apache.kafka.storage.internals.log.TimeIndex;
+import org.apache.kafka.storage.internals.log.TransactionIndex;
+
+/**
+ * A segment that can tell which of its indexes are mapped. Asking Kafka's class for an index maps it for good, and
+ * creates its file if that is missing. Any thread may call it.
+ */
+public final class MappingSegment extends LogSegment {
+    private volatile OffsetIndex offsets;
+    private volatile TimeIndex times;
+
+    public MappingSegment(
+            FileRecords records,
+            LazyIndex<OffsetIndex> offsets,
+            LazyIndex<TimeIndex> times,
+            TransactionIndex transactions,
+            long baseOffset,
+            int indexIntervalBytes,
+            long rollJitterMs,
+            Time time) {
+        super(records, offsets, times, transactions, baseOffset, indexIntervalBytes, rollJitterMs, time);
+    }
+
+    /** Returns the segment's index with this file, if it is known to be mapped. */
+    public static Optional<AbstractIndex> mapped(LogSegment segment, File file) {
+        return segment instanceof MappingSegment known
+                ? Stream.<AbstractIndex>of(known.offsets, known.times)
+                        .filter(index -> index != null && index.file().equals(file))
+                        .findAny()
+                : Optional.empty();
+    }
+
+    @Override
+    public OffsetIndex offsetIndex() throws IOException {
+        if (offsets == null) {
+            offsets = super.offsetIndex();
+        }
+        return offsets;
+    }
+
+    @Override
+    public TimeIndex timeIndex() throws IOException {
+        if (times == null) {
+            times = super.timeIndex();
+        }
+        return times;
+    }
+}

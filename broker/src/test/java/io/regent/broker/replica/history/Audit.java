@@ -132,6 +132,10 @@ final class Audit {
     }
 
     private void checkEpochs() {
+        // This comes first, because a query for an epoch's end would correct wrong epochs.
+        stored.stream()
+                .filter(item -> item.offset() >= log.logStartOffset())
+                .forEach(item -> assertThat(log.epochAt(item.offset())).hasValue(item.leaderEpoch()));
         int newest = stored.isEmpty() ? -1 : stored.getLast().leaderEpoch();
         for (int epoch = 0; epoch <= newest; epoch++) {
             long end = log.endOffsetForEpoch(epoch).map(OffsetAndEpoch::offset).orElse(-1L);

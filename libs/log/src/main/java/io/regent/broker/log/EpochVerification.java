@@ -86,7 +86,8 @@ final class EpochVerification {
         if (!epochs.replace(wrong, right)) {
             return false;
         }
-        LOG.warn("The leader epochs in {} were missing or wrong, and have been rebuilt from the records", store.dir());
+        // This need not be damage: a crash can undo a new log start after the epochs below it were removed.
+        LOG.info("Rebuilt the leader epochs in {} from the records", store.dir());
         for (DamagedRange range : damage.rangesAndDoubts()) {
             if (!range.losesRecords()) {
                 // This batch was judged by the wrong epochs.

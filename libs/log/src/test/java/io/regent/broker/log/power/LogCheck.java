@@ -18,6 +18,7 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.LogSegment;
@@ -157,6 +158,19 @@ final class LogCheck {
     }
 
     private void checkEpochs(List<RecordBatch> history) {
+        // This comes first, because a query for an epoch's end would correct what recovery has left.
+        for (RecordBatch batch : found) {
+            if (batch.baseOffset() >= promise.maxStart()) {
+                assertThat(log.epochAt(batch.baseOffset())).hasValue(batch.partitionLeaderEpoch());
+            }
+        }
+        long flushedTo = log.store().recoveryPoint();
+        if (found.stream()
+                .anyMatch(batch -> promise.maxStart() <= batch.baseOffset() && batch.baseOffset() < flushedTo)) {
+            assertThat(LeaderEpochCheckpointFile.newFile(log.dir()))
+                    .as("the stored epochs, which Kafka would not rebuild")
+                    .isNotEmpty();
+        }
         for (int i = 0; i < found.size(); i++) {
             RecordBatch batch = found.get(i);
             int epoch = batch.partitionLeaderEpoch();

@@ -25,7 +25,7 @@ enum NecessaryFlush {
     RENAMED_LOG("SegmentStore.renameDir", "/", "APPEND FLUSH MOVE"),
     CLOSED_RECORDS("LogMaintenance.sealActive", ".log", "APPEND STOP"),
     CLOSED_INDEXES("LogMaintenance.sealActive", "index", "APPEND FLUSH STOP"),
-    CLOSED_NAMES("LogMaintenance.close", "/", "APPEND FLUSH STOP"),
+    CLOSED_NAMES("LogMaintenance.close", "/", "APPEND FLUSH APPEND APPEND APPEND STOP"),
     RESUMED_RECORDS("LogMaintenance.flushForResume", ".log", "APPEND APPEND RESUME_POINT"),
     IDLE_RECORDS("BackgroundFlushes.sealIdle", ".log", "APPEND IDLE"),
     IDLE_INDEXES("BackgroundFlushes.sealIdle", "index", "APPEND IDLE STOP"),

@@ -175,6 +175,7 @@ public final class LogDirMover implements AutoCloseable {
         switch (copied.step()) {
             case ADVANCED -> later(copy, 0, 0);
             case STUCK -> later(copy, PAUSE_MS, 0);
+            case DAMAGED -> later(copy, RETRY_MS, 0);
             case CAUGHT_UP -> finish(partition.get(), copy);
         }
     }

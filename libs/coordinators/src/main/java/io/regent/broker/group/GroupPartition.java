@@ -161,7 +161,7 @@ final class GroupPartition {
                 writer.unreplicated(),
                 this::submitIfActive,
                 this::removeOffsetsOfDeletedTopics,
-                () -> environment.partitions().isOnHold(id));
+                writer::isOnHold);
         this.counter = new GroupCounter(
                 groups,
                 environment.timer(),
@@ -209,6 +209,14 @@ final class GroupPartition {
     /** Whether the group has offsets so far. Only the loader may call this method. */
     boolean hasOffsets(String group) {
         return deletions.hasOffsets(group);
+    }
+
+    /**
+     * Lets nothing expire, because the loader has skipped damage. The tombstone of an outdated value would delete the
+     * newer one on every replica. Only the loader may call this method.
+     */
+    void holdRemovals() {
+        writer.holdRemovals();
     }
 
     /** The rules for deletions, which may be used only inside an event. */
@@ -325,12 +333,15 @@ final class GroupPartition {
     }
 
     /**
-     * Resigns after a failed load, and hands the deleted partitions to the next attempt. Both objects share one queue
-     * of events.
+     * Resigns after a failed or incomplete load, and hands the deleted partitions to the next attempt. Both objects
+     * share one queue of events.
+     *
+     * @param then runs once this object can append nothing more
      */
-    void resignInFavorOf(GroupPartition next) {
+    void resignInFavorOf(GroupPartition next, Runnable then) {
         events.submit(() -> next.deletedDuringLoad.addAll(deletedDuringLoad));
         resign();
+        events.submit(then);
     }
 
     /** Releases the groups. Runs as an event, or by the closing thread when the event threads have ended. */

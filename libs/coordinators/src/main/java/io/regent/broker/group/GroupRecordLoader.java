@@ -7,6 +7,7 @@ import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.standby.CompactedLog;
 import io.regent.broker.standby.KeptRecord;
+import io.regent.broker.standby.LogReplay;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.common.runtime.Deserializer.UnknownRecordTypeException;
@@ -19,14 +20,16 @@ import io.regent.kafka4.server.common.ApiMessageAndVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.ControlRecordType;
-import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.TransactionResult;
@@ -37,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * Loads the groups of a partition of {@code __consumer_offsets} by replaying what {@link StandbyLogs} has kept of it,
  * or else its log. Used once, by one thread.
  *
- * <p>Unreadable records are skipped. Loading stops when this broker resigns from the partition.
+ * <p>Unreadable records are skipped, and {@link LogReplay} decides about damaged ones. Loading stops when this broker
+ * resigns from the partition.
  */
 final class GroupRecordLoader {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRecordLoader.class);
@@ -46,7 +50,10 @@ final class GroupRecordLoader {
     private final StandbyLogs standby;
     private final GroupPartition target;
     private final GroupCoordinatorShard groups;
-    private final LogScan scan;
+    private final LogReplay replay;
+    /** The offset of the last record of each open transaction, by its producer. */
+    private final Map<Long, Long> undecided = new HashMap<>();
+
     private final GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
     private long highWatermark;
     private long records;
@@ -62,27 +69,35 @@ final class GroupRecordLoader {
         this.leaderLogs = leaderLogs;
         this.target = target;
         this.groups = target.loading();
-        this.scan = new LogScan(this::leaderLog, bufferBytes);
+        this.replay = standby.replayOf(this::leaderLog, bufferBytes);
     }
 
     /**
      * Reads to the end of the log, which is looked up again before every read, as it may still grow.
      *
-     * @return how many records were read
+     * @return how many records were read; empty if the load has paused at damage, and must be called again
      * @throws NotLeaderOrFollowerException when this broker does not lead the partition any more
      */
-    long load() throws IOException {
-        highWatermark = leaderLog().highWatermark();
-        Optional<List<Parsed>> kept = standby.readToEnd(leaderLog()).flatMap(this::parse);
-        if (kept.isPresent()) {
-            kept.get().forEach(this::replayKept);
-        } else {
-            replayLog();
+    OptionalLong load() throws IOException {
+        boolean wasKept = !replay.hasMetDamage() && loadKept();
+        if (!wasKept && !replay.proceed(() -> !target.hasResigned(), this::replayBatch, this::skipDamage)) {
+            return OptionalLong.empty();
         }
         if (skipped > 0) {
             LOG.warn("Skipped {} of {} records in {} because they are unreadable", skipped, records, target.id());
         }
-        return records;
+        return OptionalLong.of(records);
+    }
+
+    LogReplay logReplay() {
+        return replay;
+    }
+
+    private boolean loadKept() {
+        highWatermark = leaderLog().highWatermark();
+        Optional<List<Parsed>> kept = standby.readToEnd(leaderLog()).flatMap(this::parse);
+        kept.ifPresent(all -> all.forEach(this::replayKept));
+        return kept.isPresent();
     }
 
     private record Parsed(KeptRecord kept, CoordinatorRecord change) {}
@@ -117,16 +132,22 @@ final class GroupRecordLoader {
         }
     }
 
-    private void replayLog() throws IOException {
-        try (scan) {
-            for (MemoryRecords read = scan.next();
-                    !target.hasResigned() && read.sizeInBytes() > 0;
-                    read = scan.next()) {
-                for (RecordBatch batch : read.batches()) {
-                    records += LogScan.forEachRecord(batch, entry -> replay(batch, entry));
-                }
-            }
+    private void replayBatch(RecordBatch batch) {
+        if (batch.isTransactional() && !batch.isControlBatch()) {
+            undecided.put(batch.producerId(), batch.lastOffset());
         }
+        records += LogScan.forEachRecord(batch, entry -> replay(batch, entry));
+    }
+
+    /**
+     * Ends the transactions whose markers a skipped range may hide. Otherwise their offsets would stay unstable, and
+     * then share the outcome of their producers' next transactions.
+     */
+    private void skipDamage() {
+        target.holdRemovals();
+        Map.copyOf(undecided)
+                .forEach((producerId, offset) -> HiddenMarkers.outcomeOf(leaderLog(), producerId, offset)
+                        .ifPresent(outcome -> end(producerId, RecordBatch.NO_PRODUCER_EPOCH, outcome)));
     }
 
     private PartitionLog leaderLog() {
@@ -208,8 +229,13 @@ final class GroupRecordLoader {
         if (type == ControlRecordType.COMMIT || type == ControlRecordType.ABORT) {
             TransactionResult outcome =
                     type == ControlRecordType.COMMIT ? TransactionResult.COMMIT : TransactionResult.ABORT;
-            groups.replayEndTransactionMarker(batch.producerId(), batch.producerEpoch(), Relocated.result(outcome));
-            target.openTransactions().end(batch.producerId());
+            end(batch.producerId(), batch.producerEpoch(), outcome);
         }
+    }
+
+    private void end(long producerId, short producerEpoch, TransactionResult outcome) {
+        groups.replayEndTransactionMarker(producerId, producerEpoch, Relocated.result(outcome));
+        target.openTransactions().end(producerId);
+        undecided.remove(producerId);
     }
 }

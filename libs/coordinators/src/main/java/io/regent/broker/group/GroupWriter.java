@@ -96,6 +96,8 @@ final class GroupWriter {
      */
     private long lastSnapshot;
 
+    private boolean lacksRecords;
+
     GroupWriter(
             GroupEvents events,
             int electedInEpoch,
@@ -161,9 +163,19 @@ final class GroupWriter {
 
     /** Deletes records that are in the log, but were not loaded. */
     void deleteLeftovers(List<CoordinatorRecord> tombstones) {
-        if (!tombstones.isEmpty()) {
+        if (!tombstones.isEmpty() && !lacksRecords) {
             log.appendDeletions(tombstones, written -> {});
         }
+    }
+
+    /** See {@link GroupPartition#holdRemovals}. */
+    void holdRemovals() {
+        lacksRecords = true;
+    }
+
+    /** Whether only clients may remove offsets. */
+    boolean isOnHold() {
+        return lacksRecords || environment.partitions().isOnHold(id);
     }
 
     void close() {
@@ -243,7 +255,7 @@ final class GroupWriter {
         CoordinatorResult<T, CoordinatorRecord> result =
                 timers.restoringOnFailure(() -> withSnapshot(before -> runAndAppendModern(operation, before)));
         if (!result.isAtomic()) {
-            if (!environment.partitions().isOnHold(id)) {
+            if (!isOnHold()) {
                 expire(deletions.ofExpiry(result.records()));
             }
         } else if (isOfClassicGroup(result)) {

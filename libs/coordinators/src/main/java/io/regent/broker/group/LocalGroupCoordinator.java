@@ -13,6 +13,7 @@ import io.regent.broker.group.port.OffsetsTopic;
 import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.group.settings.GroupSettings;
 import io.regent.broker.group.topics.GroupTopics;
+import io.regent.broker.standby.LogReplay;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.broker.standby.TakeoverWaits;
 import io.regent.broker.timer.DrivenTimer;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -296,9 +298,8 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         groups.afterLoad(() -> waits.loadEnded(partition.partition()));
         LedPartition before = led.put(partition.partition(), new LedPartition(leaderEpoch, failures, groups));
         if (before != null) {
-            before.groups().resignInFavorOf(groups);
-        }
-        if (standby.isUnused(partition)) {
+            before.groups().resignInFavorOf(groups, () -> submit(() -> load(groups), 0));
+        } else if (standby.isUnused(partition)) {
             // It does not queue behind the loads of other partitions.
             long nowMs = Time.SYSTEM.milliseconds();
             runtimeMetrics.recordPartitionLoadSensor(nowMs, nowMs);
@@ -312,14 +313,26 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         if (groups.hasResigned()) {
             return;
         }
-        long startMs = Time.SYSTEM.milliseconds();
+        proceed(
+                groups,
+                new GroupRecordLoader(logs::leaderLog, standby, groups, config.offsetsLoadBufferSize()),
+                Time.SYSTEM.milliseconds());
+    }
+
+    private void proceed(GroupPartition groups, GroupRecordLoader loader, long startMs) {
         try {
-            long records =
-                    new GroupRecordLoader(logs::leaderLog, standby, groups, config.offsetsLoadBufferSize()).load();
+            OptionalLong records = loader.load();
+            if (records.isEmpty()) {
+                submit(() -> proceed(groups, loader, startMs), LogReplay.CHECK_MS);
+                return;
+            }
             long endMs = Time.SYSTEM.milliseconds();
             runtimeMetrics.recordPartitionLoadSensor(startMs, endMs);
-            LOG.info("Loaded the groups of {}: {} records in {} ms", groups.id(), records, endMs - startMs);
+            LOG.info("Loaded the groups of {}: {} records in {} ms", groups.id(), records.getAsLong(), endMs - startMs);
             groups.loaded();
+            if (loader.logReplay().hasSkipped()) {
+                reloadAfterRepair(groups, loader.logReplay());
+            }
         } catch (Throwable failure) {
             // An Error is retried too, or these groups would never be loaded.
             if (!groups.hasResigned()) {
@@ -327,6 +340,18 @@ public final class LocalGroupCoordinator implements AutoCloseable {
                 groups.loadFailed();
                 scheduleReload(groups);
             }
+        }
+    }
+
+    private void reloadAfterRepair(GroupPartition groups, LogReplay replay) {
+        if (groups.hasResigned()) {
+            return;
+        }
+        if (replay.isRepaired()) {
+            LOG.info("Loading the groups of {} again, because its damage is gone", groups.id());
+            reload(groups);
+        } else {
+            submit(() -> reloadAfterRepair(groups, replay), LogReplay.CHECK_MS);
         }
     }
 

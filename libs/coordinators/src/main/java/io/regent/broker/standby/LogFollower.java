@@ -2,6 +2,7 @@ package io.regent.broker.standby;
 
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SoundBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -45,6 +46,7 @@ final class LogFollower {
      *
      * @return whether there may be more
      * @throws IOException if the values must not be used any more
+     * @throws io.regent.broker.log.DamagedRecordsException at damage, which a standby never skips
      */
     boolean read(FetchIsolation upTo) throws IOException {
         long endOffset = upTo == FetchIsolation.LOG_END ? log.logEndOffset() : log.highWatermark();
@@ -80,13 +82,11 @@ final class LogFollower {
     }
 
     private void add(LogSlice slice) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
-        slice.inFile().readInto(bytes, 0);
+        MemoryRecords read = SoundBatches.in(log, slice, ByteBuffer.allocate(slice.sizeInBytes()), false);
         slice.requireUntruncated();
         lastRead = Optional.of(slice);
         long from = nextOffset;
         long records = 0;
-        MemoryRecords read = MemoryRecords.readableRecords(bytes);
         Set<Long> overwritten = OverwrittenBatches.in(read);
         for (RecordBatch batch : read.batches()) {
             records += overwritten.contains(batch.baseOffset()) ? batch.countOrNull() : values.add(batch);

@@ -2,26 +2,29 @@ package io.regent.broker.txn;
 
 import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.disk.DiskTask;
 import io.regent.broker.standby.CompactedLog;
+import io.regent.broker.standby.LogReplay;
 import io.regent.broker.standby.StandbyLogs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.SimpleRecord;
@@ -37,19 +40,39 @@ final class StateLoader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
-    /** All ids of a partition, and the log end up to which they were read. */
-    record Loaded(Map<String, TransactionMetadata> ids, long endOffset) {}
+    /**
+     * All ids of a partition, and the log end up to which they were read.
+     *
+     * @param lacksRecords whether damage was skipped
+     */
+    record Loaded(Map<String, TransactionMetadata> ids, long endOffset, boolean lacksRecords) {
+        Loaded(Map<String, TransactionMetadata> ids, long endOffset) {
+            this(ids, endOffset, false);
+        }
+    }
 
     private final Function<TopicPartition, Optional<PartitionLog>> leaderLogs;
     private final StandbyLogs standby;
     private final int loadBufferBytes;
-    private final ExecutorService loads = Executors.newSingleThreadExecutor(
+    private final IntConsumer repaired;
+    /** The replay of each partition's last load, if it has skipped damage. Confined to the loader's thread. */
+    private final Map<TopicPartition, LogReplay> replays = new HashMap<>();
+
+    private final ScheduledExecutorService loads = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("transaction-state-loader").factory());
     private final AtomicBoolean warmedUp = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** @param loadBufferBytes transaction.state.log.load.buffer.size */
-    StateLoader(Function<TopicPartition, Optional<PartitionLog>> leaderLogs, StandbyLogs standby, int loadBufferBytes) {
+    /**
+     * @param loadBufferBytes transaction.state.log.load.buffer.size
+     * @param repaired gets a partition that must be loaded again, since its last load has skipped damage that is gone
+     */
+    StateLoader(
+            Function<TopicPartition, Optional<PartitionLog>> leaderLogs,
+            StandbyLogs standby,
+            int loadBufferBytes,
+            IntConsumer repaired) {
+        this.repaired = repaired;
         this.standby = standby;
         this.leaderLogs = leaderLogs;
         this.loadBufferBytes = loadBufferBytes;
@@ -85,24 +108,9 @@ final class StateLoader implements AutoCloseable {
         if (standby.isUnused(named(partition))) {
             return CompletableFuture.completedFuture(new Loaded(Map.of(), 0));
         }
-        CompletableFuture<Loaded> loaded = new CompletableFuture<>();
-        try {
-            loads.execute(() -> {
-                try {
-                    loaded.complete(read(named(partition)));
-                } catch (Throwable e) {
-                    loaded.completeExceptionally(e);
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            loaded.completeExceptionally(e);
-        }
-        return loaded;
-    }
-
-    private Loaded read(TopicPartition partition) throws IOException {
-        Optional<Loaded> kept = standby.readToEnd(leaderLog(partition)).flatMap(StateLoader::parse);
-        return kept.isPresent() ? kept.get() : readLog(partition);
+        Load load = new Load(named(partition));
+        load.after(0, load::begin);
+        return load.result;
     }
 
     /** Returns nothing if a record is unreadable, since the log may have an earlier state of its id. */
@@ -116,25 +124,78 @@ final class StateLoader implements AutoCloseable {
         return Optional.of(new Loaded(ids, compacted.endOffset()));
     }
 
-    private Loaded readLog(TopicPartition partition) throws IOException {
-        long startNs = System.nanoTime();
-        LogScan scan = new LogScan(() -> leaderLog(partition), loadBufferBytes);
-        Map<String, TransactionMetadata> ids = new LinkedHashMap<>();
-        long records = 0;
-        try (scan) {
-            for (MemoryRecords read = scan.next(); !closed && read.sizeInBytes() > 0; read = scan.next()) {
-                for (RecordBatch batch : read.batches()) {
-                    records += LogScan.forEachRecord(batch, entry -> take(entry, partition, ids));
-                }
+    /** One load, whose steps leave the thread to other loads while it waits for a repair. */
+    private final class Load {
+        private final TopicPartition partition;
+        private final LogReplay replay;
+        private final CompletableFuture<Loaded> result = new CompletableFuture<>();
+        private final Map<String, TransactionMetadata> ids = new LinkedHashMap<>();
+        private long startNs;
+        private long records;
+
+        Load(TopicPartition partition) {
+            this.partition = partition;
+            this.replay = standby.replayOf(() -> leaderLog(partition), loadBufferBytes);
+        }
+
+        void after(long delayMs, DiskTask step) {
+            try {
+                var unused = loads.schedule(() -> run(step), delayMs, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException e) {
+                result.completeExceptionally(e);
             }
         }
-        LOG.info(
-                "Read {} records of {} in {} ms: {} transactional ids",
-                records,
-                partition,
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs),
-                ids.size());
-        return new Loaded(ids, scan.nextOffset());
+
+        private void run(DiskTask step) {
+            try {
+                step.run();
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+            }
+        }
+
+        void begin() throws IOException {
+            startNs = System.nanoTime();
+            replays.remove(partition);
+            standby.readToEnd(leaderLog(partition)).flatMap(StateLoader::parse).ifPresent(result::complete);
+            if (!result.isDone()) {
+                proceed();
+            }
+        }
+
+        private void proceed() throws IOException {
+            if (!replay.proceed(() -> !closed, this::add, () -> {})) {
+                after(LogReplay.CHECK_MS, this::proceed);
+                return;
+            }
+            LOG.info(
+                    "Read {} records of {} in {} ms: {} transactional ids",
+                    records,
+                    partition,
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs),
+                    ids.size());
+            result.complete(new Loaded(ids, replay.nextOffset(), replay.hasSkipped()));
+            if (replay.hasSkipped()) {
+                replays.put(partition, replay);
+                awaitRepair();
+            }
+        }
+
+        private void add(RecordBatch batch) {
+            records += LogScan.forEachRecord(batch, entry -> take(entry, partition, ids));
+        }
+
+        private void awaitRepair() {
+            if (!replay.equals(replays.get(partition))
+                    || leaderLogs.apply(partition).isEmpty()) {
+                replays.remove(partition, replay);
+            } else if (replay.isRepaired()) {
+                replays.remove(partition);
+                repaired.accept(partition.partition());
+            } else {
+                after(LogReplay.CHECK_MS, this::awaitRepair);
+            }
+        }
     }
 
     /** Skips an unreadable record, so that the other ids still load. */

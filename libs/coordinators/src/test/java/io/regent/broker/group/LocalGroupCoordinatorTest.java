@@ -3,8 +3,13 @@ package io.regent.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.primitives.Longs;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.regent.broker.log.FakeClocks;
+import io.regent.broker.log.FakeTime;
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SpoiledBatch;
+import io.regent.broker.standby.StandbyLogs;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +77,7 @@ class LocalGroupCoordinatorTest {
     private static final int PATIENT_COMMIT_TIMEOUT_MS = 60_000;
 
     private final FakeTopics topics = new FakeTopics();
+    private final FakeTime loadTime = new FakeTime(0);
     private LoggedPartitions partitions;
     private LocalGroupCoordinator coordinator;
 
@@ -193,6 +199,30 @@ class LocalGroupCoordinatorTest {
 
         awaitLoaded();
         assertThat(committedOffset()).isEqualTo(42);
+    }
+
+    @Test
+    void aDamagedOffsetIsSkippedAndReturnsWithItsRepair() throws Exception {
+        lead(1);
+        JoinGroupResponseData member = member();
+        commit(member, 42);
+        commit(member, 16_706);
+        coordinator.close();
+        PartitionLog log = partitions.log(PARTITION);
+        SpoiledBatch batch = new SpoiledBatch(log, log.logEndOffset() - 1)
+                .replacing(Longs.toByteArray(16_706), Longs.toByteArray(82_242));
+        coordinator = newCoordinator();
+        lead(2);
+
+        await().atMost(SOON).until(() -> {
+            loadTime.sleep(5_000);
+            return fetch().errorCode() == Errors.NONE.code();
+        });
+        assertThat(committedOffset()).isEqualTo(42);
+
+        batch.repair();
+        await().atMost(SOON).until(() -> committedOffset() == 16_706);
+        assertThat(beat(member)).isEqualTo(Errors.NONE);
     }
 
     @Test
@@ -646,7 +676,7 @@ class LocalGroupCoordinatorTest {
                 1,
                 LoggedPartitions.settings(dir, commitTimeoutMs, Map.of()),
                 partitions,
-                LoggedPartitions.NO_STANDBY,
+                new StandbyLogs(partition -> Optional.empty(), 0, loadTime),
                 new Metrics(),
                 new MetricsRegistry(),
                 FakeClocks.of(System::currentTimeMillis),

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.group.records.GroupRecords;
 import io.regent.broker.group.records.OffsetTopicIds;
+import io.regent.broker.log.LogFixture;
+import io.regent.broker.log.SpoiledBatch;
 import io.regent.broker.standby.StandbyFixture;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A load from the records that a standby has kept is compared with a replay of the log. */
@@ -126,6 +129,75 @@ class StandbyGroupsTest {
         assertThat(groups.log().logEndOffset()).isZero();
     }
 
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EPOCH")
+    void aLoadWaitsForTheRepairOfWhatNoStandbyKeeps(SpoiledBatch.Flaw flaw) throws IOException {
+        PARTITIONS.forEach(partition -> replica.append(commit("a", partition, 7)));
+        LogFixture.roll(replica.log());
+        SpoiledBatch batch = new SpoiledBatch(replica.log(), 1).with(flaw);
+        replica.replicateAndRead();
+        assertThat(replica.standby.usedBytes()).isZero();
+        assertThat(replica.log().damage().isSound()).isFalse();
+
+        GroupRecordLoader loader = loader(replica.standby);
+        assertThat(loader.load()).isEmpty();
+        replica.time.sleep(4_999);
+        assertThat(loader.load()).isEmpty();
+        batch.repair();
+
+        assertThat(loader.load()).hasValue(3);
+        groups.partition().loaded();
+        assertThat(groups.offsets("a")).isEqualTo(Map.of(0, 7L, 1, 7L, 2, 7L));
+        assertThat(replica.log().tombstones().isScanned()).isFalse();
+    }
+
+    @Test
+    void aWrongLeaderEpochDelaysNoLoad() throws IOException {
+        PARTITIONS.forEach(partition -> replica.append(commit("a", partition, 7)));
+        new SpoiledBatch(replica.log(), 1).with(SpoiledBatch.Flaw.EPOCH);
+
+        assertThat(load(LoggedPartitions.NO_STANDBY)).isEqualTo(3);
+    }
+
+    @Test
+    void aResignationEndsTheWaitAndReleasesTheCleaner() throws IOException {
+        replica.append(commit("a", 0, 7));
+        new SpoiledBatch(replica.log(), 0).with(SpoiledBatch.Flaw.VALUE);
+        GroupRecordLoader loader = loader(replica.standby);
+        assertThat(loader.load()).isEmpty();
+        assertThat(replica.log().tombstones().isScanned()).isTrue();
+
+        groups.resign();
+
+        assertThat(loader.load()).isPresent();
+        assertThat(replica.log().tombstones().isScanned()).isFalse();
+    }
+
+    @Test
+    void transactionsKeepTheirOutcomesIfTheirMarkersAreSkipped() throws IOException {
+        PARTITIONS.forEach(each -> replica.appendInTransaction(each, commit("a", each, 7)));
+        replica.end(0, ControlRecordType.COMMIT);
+        replica.appendInTransaction(0, commit("b", 0, 8));
+        replica.end(0, ControlRecordType.ABORT);
+        replica.end(1, ControlRecordType.ABORT);
+        replica.appendInTransaction(1, commit("b", 1, 8));
+        replica.end(1, ControlRecordType.COMMIT);
+        new SpoiledBatch(replica.log(), 3).with(SpoiledBatch.Flaw.VALUE);
+        new SpoiledBatch(replica.log(), 6).with(SpoiledBatch.Flaw.VALUE);
+
+        GroupRecordLoader loader = loader(replica.standby);
+        assertThat(loader.load()).isEmpty();
+        replica.time.sleep(5_000);
+        assertThat(loader.load()).hasValue(7);
+        groups.partition().loaded();
+        // These offsets are old enough to expire, but the damage may hide newer ones.
+        groups.cleanUp();
+
+        assertThat(groups.offsets("a")).isEqualTo(Map.of(0, 7L));
+        assertThat(groups.offsets("b")).isEqualTo(Map.of(1, 8L));
+        assertThat(groups.partition().openTransactions().offsetCount()).isOne();
+    }
+
     private void write(Random random, int step) {
         String group = GROUPS.get(random.nextInt(GROUPS.size()));
         int partition = random.nextInt(PARTITIONS.size());
@@ -153,12 +225,14 @@ class StandbyGroupsTest {
         }
     }
 
-    private long load(StandbyLogs standby) throws IOException {
+    private GroupRecordLoader loader(StandbyLogs standby) {
         groups.resign();
         groups.elect();
-        long records = new GroupRecordLoader(
-                        partition -> Optional.of(replica.log()), standby, groups.partition(), 4_096)
-                .load();
+        return new GroupRecordLoader(partition -> Optional.of(replica.log()), standby, groups.partition(), 4_096);
+    }
+
+    private long load(StandbyLogs standby) throws IOException {
+        long records = loader(standby).load().orElseThrow();
         groups.partition().loaded();
         return records;
     }

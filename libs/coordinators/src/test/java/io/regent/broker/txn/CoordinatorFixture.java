@@ -124,6 +124,11 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
         turn();
     }
 
+    void repaired() {
+        coordinator.repaired(0);
+        turn();
+    }
+
     void finishLoad() {
         loads.remove().complete(new Loaded(Map.copyOf(stored), endOffset));
         turn();

@@ -2,13 +2,15 @@ package io.regent.broker.log;
 
 import com.google.common.collect.Iterators;
 import io.regent.broker.log.batch.DecompressionBuffers;
+import io.regent.broker.log.segment.OffsetLookup;
+import io.regent.broker.log.segment.SegmentWalk;
 import io.regent.common.Blocking;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.DefaultRecordBatch;
-import org.apache.kafka.common.record.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.CloseableIterator;
@@ -53,29 +55,61 @@ final class DuplicateSearch {
         long end = producer.firstDataOffset();
         long from = Math.max(0, end - LOOK_BACK);
         for (LogSegment segment : segments.values(from, end)) {
-            LogOffsetPosition start = segment.translateOffset(Math.max(from, segment.baseOffset()));
-            if (start == null) {
-                continue;
-            }
-            for (RecordBatch batch : segment.log().batchesFrom(start.position)) {
-                if (batch.lastOffset() >= end) {
-                    return Optional.empty();
-                }
-                if (isSame(sent, batch)) {
-                    int offsetDelta = Math.toIntExact(batch.lastOffset() - batch.baseOffset());
-                    return Optional.of(new BatchMetadata(
-                            batch.lastSequence(), batch.lastOffset(), offsetDelta, batch.maxTimestamp()));
-                }
+            OffsetLookup lookup = OffsetLookup.among(segments, segment);
+            long until = Math.min(end, lookup.extent().endOffset());
+            long first = firstPossible(sent, segment, Math.max(from, segment.baseOffset()), until);
+            Optional<BatchMetadata> found =
+                    first < until ? findSound(sent, lookup.walkTo(first), until) : Optional.empty();
+            if (found.isPresent()) {
+                return found;
             }
         }
         return Optional.empty();
     }
 
-    private static boolean isSame(RecordBatch sent, RecordBatch batch) {
+    /** Skips other batches by their headers alone, as long as those continue each other. Returns the next offset. */
+    private static long firstPossible(RecordBatch sent, LogSegment segment, long from, long until) throws IOException {
+        long next = from;
+        try {
+            for (RecordBatch batch :
+                    segment.log().batchesFrom(segment.offsetIndex().lookup(from).position)) {
+                if (next >= until
+                        || batch.baseOffset() > next
+                        || batch.nextOffset() > until
+                        || hasSameNumbers(sent, batch)) {
+                    break;
+                }
+                next = Math.max(next, batch.nextOffset());
+            }
+            return next;
+        } catch (KafkaException | IllegalArgumentException | IndexOutOfBoundsException damaged) {
+            return from;
+        }
+    }
+
+    /** A damaged batch proves no retry, and hides none behind it. */
+    private static Optional<BatchMetadata> findSound(RecordBatch sent, SegmentWalk walk, long until)
+            throws IOException {
+        while (walk.hasNext() && walk.nextOffset() < until) {
+            if (walk.next() instanceof SegmentWalk.Sound sound && isSame(sent, sound.batch())) {
+                RecordBatch batch = sound.batch();
+                int offsetDelta = Math.toIntExact(batch.lastOffset() - batch.baseOffset());
+                return Optional.of(
+                        new BatchMetadata(batch.lastSequence(), batch.lastOffset(), offsetDelta, batch.maxTimestamp()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean hasSameNumbers(RecordBatch sent, RecordBatch batch) {
         return batch.producerId() == sent.producerId()
                 && batch.producerEpoch() == sent.producerEpoch()
                 && batch.baseSequence() == sent.baseSequence()
-                && batch.lastSequence() == sent.lastSequence()
+                && batch.lastSequence() == sent.lastSequence();
+    }
+
+    private static boolean isSame(RecordBatch sent, RecordBatch batch) {
+        return hasSameNumbers(sent, batch)
                 && (Content.of(batch).equals(Content.of(sent)) || isCompactedFrom(sent, batch));
     }
 

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
@@ -15,12 +14,12 @@ import org.apache.kafka.common.utils.CloseableIterator;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 
 /**
- * Reads a log from its start to its end, piece by piece into one buffer. Until it is closed, the cleaner keeps the
- * tombstones and markers of that log. Used by one thread.
+ * Reads and verifies a log from its start to its end, piece by piece into one buffer. Until it is closed, the cleaner
+ * keeps the tombstones and markers of that log. Used by one thread.
  */
 public final class LogScan implements AutoCloseable {
     private final Supplier<PartitionLog> log;
-    /** The size of one read; only a single larger batch makes the buffer grow. */
+    /** The size of one read, which only a single larger batch exceeds. */
     private final int bufferBytes;
 
     private ByteBuffer buffer = ByteBuffer.allocate(0);
@@ -37,6 +36,8 @@ public final class LogScan implements AutoCloseable {
     /**
      * Returns the next batches, which are valid until the next call. The result is empty at the log end, even if
      * compaction removed the last records.
+     *
+     * @throws DamagedRecordsException if the next batch is damaged. The next call tries it again
      */
     public MemoryRecords next() throws IOException {
         PartitionLog now = log.get();
@@ -50,11 +51,17 @@ public final class LogScan implements AutoCloseable {
         if (nextOffset >= now.logEndOffset()) {
             return MemoryRecords.EMPTY;
         }
-        MemoryRecords read = inMemory(now.read(nextOffset, bufferBytes, FetchIsolation.LOG_END, true).records);
+        MemoryRecords read = verified(now, now.read(nextOffset, bufferBytes, FetchIsolation.LOG_END, true).records);
         for (RecordBatch batch : read.batches()) {
             nextOffset = batch.nextOffset();
         }
         return read;
+    }
+
+    /** Continues at this offset. */
+    public void skipTo(long offset) {
+        begun = true;
+        nextOffset = offset;
     }
 
     /** The offset after the last batch that was read. */
@@ -66,21 +73,17 @@ public final class LogScan implements AutoCloseable {
     public void close() {
         held.ifPresent(TombstoneState::endScan);
         held = Optional.empty();
+        buffer = ByteBuffer.allocate(0);
     }
 
-    private MemoryRecords inMemory(Records read) throws IOException {
-        if (read instanceof MemoryRecords inMemory) {
-            return inMemory;
+    private MemoryRecords verified(PartitionLog now, Records read) throws IOException {
+        if (!(read instanceof LogSlice slice) || slice.sizeInBytes() == 0) {
+            return MemoryRecords.EMPTY;
         }
-        FileRecords onDisk = ((LogSlice) read).inFile();
-        int needed = Math.max(bufferBytes, onDisk.sizeInBytes());
-        if (buffer.capacity() < needed) {
-            buffer = ByteBuffer.allocate(needed);
+        if (buffer.capacity() < slice.sizeInBytes()) {
+            buffer = ByteBuffer.allocate(slice.sizeInBytes());
         }
-        // readInto ignores where a slice ends, and a preallocated file continues with zeros.
-        buffer.clear().limit(onDisk.sizeInBytes());
-        onDisk.readInto(buffer, 0);
-        return MemoryRecords.readableRecords(buffer);
+        return SoundBatches.in(now, slice, buffer, false);
     }
 
     /**

@@ -75,6 +75,14 @@ public final class LogSlice extends AbstractRecords {
         this.size = size;
     }
 
+    long startOffset() {
+        return startOffset;
+    }
+
+    LogSegment segment() {
+        return segment;
+    }
+
     /** The position of the slice in the segment's file. */
     public int position() {
         return position;

@@ -2,10 +2,14 @@ package io.regent.broker.log;
 
 import static org.apache.kafka.storage.internals.log.LogFileUtils.DELETED_FILE_SUFFIX;
 
+import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.OffsetLookup;
+import io.regent.broker.log.segment.SegmentWalk;
 import io.regent.common.Invariant;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
@@ -141,9 +146,9 @@ public final class SegmentFiles {
                 .sorted(Comparator.comparingLong(LogSegment::baseOffset))
                 .toList();
         Set<Long> addedOffsets = added.stream().map(LogSegment::baseOffset).collect(Collectors.toSet());
-        // Retention may have removed some of the old segments since the caller read them.
+        // Since the caller read the old segments, retention may have removed some, or a rebuild reopened them.
         List<LogSegment> replaced = old.stream()
-                .filter(segment -> segments.contains(segment.baseOffset()))
+                .flatMap(segment -> segments.get(segment.baseOffset()).stream())
                 .sorted(Comparator.comparingLong(LogSegment::baseOffset))
                 .toList();
         // Rename the highest offset first, because a loader that finds a .cleaned file discards the .swap files at and
@@ -156,6 +161,7 @@ public final class SegmentFiles {
             if (!addedOffsets.contains(segment.baseOffset())) {
                 segments.remove(segment.baseOffset());
             }
+            restoreNames(segment);
             deleteLater(List.of(segment), dir.getParent(), delayMs);
         }
         for (LogSegment segment : added) {
@@ -167,12 +173,23 @@ public final class SegmentFiles {
                 .toList();
     }
 
+    /** A file that has vanished while it was open could still be read, but its rename would fail the directory. */
+    private static void restoreNames(LogSegment replaced) throws IOException {
+        for (File file : List.of(replaced.log().file(), replaced.offsetIndexFile(), replaced.timeIndexFile())) {
+            if (!file.exists()) {
+                Files.createFile(file.toPath());
+            }
+        }
+    }
+
     /**
      * Splits a segment whose offsets do not fit 32 bits relative to its base (KAFKA-6264).
      *
      * @return the removed segments, which include the original only if no new segment has its base offset
+     * @throws CorruptRecordException if the segment is damaged, since a wrong offset would become the name of a file
      */
     List<LogSegment> split(LogSegment overflowed, File dir, LogConfig config) throws IOException {
+        requireSound(overflowed);
         LOG.info("Splitting segment {} because its offsets overflow its index", overflowed);
         List<LogSegment> parts = new ArrayList<>();
         try {
@@ -198,6 +215,15 @@ public final class SegmentFiles {
             throw e;
         }
         return replace(parts, List.of(overflowed), dir, config.fileDeleteDelayMs);
+    }
+
+    private void requireSound(LogSegment segment) throws IOException {
+        for (SegmentWalk walk = OffsetLookup.among(segments, segment).walkTo(segment.baseOffset()); walk.hasNext(); ) {
+            if (walk.next() instanceof DamagedRange range) {
+                throw new CorruptRecordException("Cannot split " + segment.log().file() + ": the batch at position "
+                        + range.position() + " " + range.reason());
+            }
+        }
     }
 
     private static void discard(List<LogSegment> parts, Exception cause) {

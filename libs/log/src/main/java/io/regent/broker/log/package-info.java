@@ -5,8 +5,8 @@
  * <ul>
  *   <li>State: {@code SegmentStore}, {@code Watermarks}, {@code LogEpochs}, {@code EpochCheckpoint}.
  *   <li>Appends: {@code LogAppender}, {@code FollowerAppend}, {@code DuplicateSearch}.
- *   <li>Reads: {@code LogReader}, {@code LogSlice}, {@code LogScan}, {@code TimestampSearch}, {@code TailCache},
- *       {@code SegmentTail}, {@code RecentAppends}, {@code TruncationPoints}.
+ *   <li>Reads: {@code LogReader}, {@code LogSlice}, {@code LogScan}, {@code SoundBatches}, {@code TimestampSearch},
+ *       {@code TailCache}, {@code SegmentTail}, {@code RecentAppends}, {@code TruncationPoints}.
  *   <li>Producers: {@code LogProducers}, {@code UnstableTransactions}, {@code SnapshotFiles}, and the classes whose
  *       names begin with {@code Producer}.
  *   <li>Rolls, truncation and deletion: {@code LogMaintenance}, {@code SegmentFiles}, {@code LogRetention},

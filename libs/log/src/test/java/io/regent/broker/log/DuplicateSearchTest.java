@@ -7,6 +7,7 @@ import static io.regent.broker.log.LogFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Retries of a batch after which the log has got five others of the same producer. */
 class DuplicateSearchTest {
@@ -93,6 +95,21 @@ class DuplicateSearchTest {
         }
         assertThat(append(log, batch(PRODUCER, 0)).firstOffset()).isZero();
         assertThat(log.logEndOffset()).isEqualTo(8);
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"CUT", "EPOCH"})
+    void aDamagedBatchProvesNoRetryAndHidesNoOther(SpoiledBatch.Flaw flaw) throws IOException {
+        for (int sequence = 0; sequence < 9; sequence++) {
+            append(log, batch(PRODUCER, sequence));
+        }
+        new SpoiledBatch(log, 1).with(flaw);
+
+        assertThat(append(log, batch(PRODUCER, 2)).firstOffset()).isEqualTo(2);
+        assertThatThrownBy(() -> append(log, batch(PRODUCER, 1))).isInstanceOf(OutOfOrderSequenceException.class);
+        assertThat(append(log, batch(PRODUCER, 9)).firstOffset()).isEqualTo(9);
     }
 
     private static MemoryRecords batch(long producerId, int sequence) {

@@ -1,14 +1,16 @@
 package io.regent.broker.log.cleaner;
 
+import com.google.common.base.Suppliers;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
@@ -23,17 +25,32 @@ import org.apache.kafka.storage.internals.log.TransactionIndex;
 final class CleanedTransactions {
 
     /** Each producer's indexed aborts whose markers the pass has not passed, in the order of the log. */
-    private final Map<Long, Queue<AbortedTxn>> aborts = new HashMap<>();
+    private final Supplier<Map<Long, Queue<AbortedTxn>>> aborts;
 
     /** The first offset that the pass has read of each producer's current transaction, oldest first. */
     private final Map<Long, Long> firstOffsets = new LinkedHashMap<>();
 
     private Optional<TransactionIndex> cleanedIndex = Optional.empty();
 
-    void add(Collection<AbortedTxn> aborted) {
-        for (AbortedTxn each : aborted) {
-            aborts.computeIfAbsent(each.producerId(), id -> new ArrayDeque<>(1)).add(each);
-        }
+    private boolean hasSkipped;
+
+    /** @param indexed is called at the first batch of a transaction, if there is any */
+    CleanedTransactions(Supplier<List<AbortedTxn>> indexed) {
+        aborts = Suppliers.memoize(() -> indexed.get().stream()
+                .collect(Collectors.groupingBy(
+                        AbortedTxn::producerId, Collectors.toCollection(() -> new ArrayDeque<>(1)))));
+    }
+
+    /**
+     * Notes that the pass leaves a segment out, which may have records and markers of any transaction. All later
+     * markers therefore stay, and keep their index entries.
+     */
+    void skipSegment() {
+        hasSkipped = true;
+    }
+
+    boolean hasSkipped() {
+        return hasSkipped;
     }
 
     /** Sets the index that receives the aborted transactions whose records remain after cleaning. */
@@ -54,6 +71,13 @@ final class CleanedTransactions {
     }
 
     private boolean canDiscardMarker(RecordBatch batch) throws IOException {
+        if (hasSkipped) {
+            Optional<AbortedTxn> entry = entryOf(batch);
+            if (entry.isPresent()) {
+                cleanedIndex.orElseThrow().append(entry.get());
+            }
+            return false;
+        }
         Iterator<Record> records = batch.iterator();
         if (!records.hasNext()) {
             // The marker itself was removed in an earlier pass; the batch only kept the producer's state.
@@ -79,14 +103,25 @@ final class CleanedTransactions {
         return first == null;
     }
 
+    private Optional<AbortedTxn> entryOf(RecordBatch marker) {
+        return nextAbort(marker).filter(abort -> abort.lastOffset() == marker.lastOffset());
+    }
+
     private boolean isAborted(RecordBatch batch) {
-        Queue<AbortedTxn> own = aborts.get(batch.producerId());
+        return nextAbort(batch)
+                .filter(abort -> abort.firstOffset() <= batch.lastOffset())
+                .isPresent();
+    }
+
+    /** The first abort of the batch's producer that does not end before the batch. */
+    private Optional<AbortedTxn> nextAbort(RecordBatch batch) {
+        Queue<AbortedTxn> own = aborts.get().get(batch.producerId());
         if (own == null) {
-            return false;
+            return Optional.empty();
         }
         while (!own.isEmpty() && own.peek().lastOffset() < batch.baseOffset()) {
             own.remove();
         }
-        return !own.isEmpty() && own.peek().firstOffset() <= batch.lastOffset();
+        return Optional.ofNullable(own.peek());
     }
 }

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
@@ -20,20 +22,29 @@ import org.apache.kafka.storage.internals.log.LogSegments;
  * @param cleanBytes bytes below {@code firstDirty}
  * @param dirtyBytes bytes between the two offsets
  * @param overdueMs by how much the oldest record is older than max.compaction.lag.ms (KIP-354)
+ * @param spared the segments that a pass must leave alone
  */
 record CleaningCandidate(
-        PartitionLog log, long firstDirty, long firstUncleanable, long cleanBytes, long dirtyBytes, long overdueMs) {
+        PartitionLog log,
+        long firstDirty,
+        long firstUncleanable,
+        long cleanBytes,
+        long dirtyBytes,
+        long overdueMs,
+        SparedSegments spared) {
 
-    static CleaningCandidate of(PartitionLog log, OptionalLong cleanedTo, long nowMs) throws IOException {
+    static CleaningCandidate of(PartitionLog log, long firstDirty, SparedSegments spared, long nowMs)
+            throws IOException {
         LogConfig config = log.config();
         LogSegments segments = log.store().segments();
-        long firstDirty = firstDirty(log, cleanedTo);
-        Collection<LogSegment> inactive = List.copyOf(segments.nonActiveLogSegmentsFrom(firstDirty));
+        Collection<LogSegment> inactive = List.copyOf(segments.nonActiveLogSegmentsFrom(firstDirty)).stream()
+                .filter(segment -> !spared.contains(segment))
+                .toList();
         long bound = Math.min(log.lastStableOffset(), segments.activeSegment().baseOffset());
         if (config.compactionLagMs > 0) {
             bound = Math.min(bound, firstTooYoung(log, inactive, nowMs - config.compactionLagMs));
         }
-        bound = Math.max(bound, firstDirty);
+        bound = Math.max(Math.min(bound, decidedBelow(log)), firstDirty);
         long firstUncleanable = segments.nonActiveLogSegmentsFrom(bound).stream()
                 .findFirst()
                 .orElseGet(segments::activeSegment)
@@ -45,14 +56,20 @@ record CleaningCandidate(
                 firstUncleanable,
                 LogSegments.sizeInBytes(segments.values(0, firstDirty)),
                 LogSegments.sizeInBytes(segments.values(dirtyFrom, firstUncleanable)),
-                overdueMs(inactive, nowMs - Math.max(config.maxCompactionLagMs, 0)));
+                overdueMs(inactive, nowMs - Math.max(config.maxCompactionLagMs, 0)),
+                spared);
+    }
+
+    /** The offset from which damage hides which transactions were aborted. */
+    private static long decidedBelow(PartitionLog log) {
+        return log.damage().doubtfulTransactions().orElse(Long.MAX_VALUE);
     }
 
     /**
      * Returns where cleaning starts. If the checkpoint lies outside the log, as after damage, the whole log must be
      * cleaned.
      */
-    private static long firstDirty(PartitionLog log, OptionalLong cleanedTo) {
+    static long firstDirty(PartitionLog log, OptionalLong cleanedTo) {
         long checkpoint = cleanedTo.orElse(log.logStartOffset());
         boolean valid = checkpoint >= log.logStartOffset() && checkpoint <= log.logEndOffset();
         return valid ? checkpoint : log.logStartOffset();
@@ -70,11 +87,30 @@ record CleaningCandidate(
 
     private static long overdueMs(Collection<LogSegment> segments, long oldestMs) {
         return segments.stream()
-                .mapToLong(LogSegment::getFirstBatchTimestamp)
+                .mapToLong(CleaningCandidate::firstTimestamp)
                 .filter(timestamp -> timestamp > 0 && timestamp < oldestMs)
                 .map(timestamp -> oldestMs - timestamp)
                 .max()
                 .orElse(0);
+    }
+
+    /** A damaged header has no timestamp. The next pass finds that damage. */
+    private static long firstTimestamp(LogSegment segment) {
+        try {
+            return segment.getFirstBatchTimestamp();
+        } catch (KafkaException | IllegalArgumentException | IndexOutOfBoundsException damaged) {
+            return RecordBatch.NO_TIMESTAMP;
+        }
+    }
+
+    /** The offset below which no tombstone or marker has an older record left that depends on it. */
+    long removableBelow() {
+        return Math.min(firstDirty, spared.firstOffset());
+    }
+
+    /** Whether damage has been found or repaired since the log was measured. */
+    boolean isOutdated() {
+        return !spared.equals(SparedSegments.of(log)) || decidedBelow(log) < firstUncleanable;
     }
 
     double dirtyRatio() {
@@ -88,7 +124,8 @@ record CleaningCandidate(
         boolean isRestoring = log.config().maxCompactionLagMs == ClusterIdZnode.Restore.HOLD;
         return !isRestoring
                 && firstDirty <= firstUncleanable
-                && log.tombstones().heldFrom() < Math.min(limit, firstDirty);
+                && firstUncleanable <= decidedBelow(log)
+                && log.tombstones().heldFrom() < Math.min(limit, removableBelow());
     }
 
     /** Whether the log is due for a pass by min.cleanable.dirty.ratio, max.compaction.lag.ms or a shortage of space. */

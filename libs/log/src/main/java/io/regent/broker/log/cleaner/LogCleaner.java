@@ -8,7 +8,6 @@ import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
 import io.regent.broker.log.disk.DiskFullException;
 import io.regent.broker.log.disk.FileShortage;
-import io.regent.broker.log.segment.SegmentChunks;
 import io.regent.common.EssentialThreads;
 import io.regent.common.HealthFinding;
 import java.io.IOException;
@@ -48,6 +47,9 @@ public final class LogCleaner {
     /** How long {@link #stop} waits for running passes, which check for a stop after each chunk. */
     private static final long STOP_TIMEOUT_MS = 30_000L;
 
+    /** How long a log is skipped after an unexpected failure, whose cause is likely to last. */
+    private static final long RETRY_MS = 600_000L;
+
     private static final HealthFinding.Kind NO_ROOM = new HealthFinding.Kind(
             "cleaner-no-room",
             "{} cannot compact all segments of a log, because a copy does not fit on its disk; enlarge the disk,"
@@ -71,10 +73,12 @@ public final class LogCleaner {
     private final LogEnvironment environment;
     private final CleaningStates states = new CleaningStates();
     private final CleanerOffsets offsets;
+    private final CleaningProgress progress;
     private final TombstoneHolds holds;
     private final LogDirectories directories;
     private final CleanerMetrics metrics;
     private final Map<TopicPartition, CleaningCandidate> uncleanable = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, Long> retryAtMs = new ConcurrentHashMap<>();
     private final Map<PartitionLog, Failure> failures = new ConcurrentHashMap<>();
 
     @GuardedBy("this")
@@ -98,6 +102,7 @@ public final class LogCleaner {
         this.directories = directories;
         this.metrics = new CleanerMetrics(environment.time());
         this.offsets = new CleanerOffsets(directories, current, environment.time());
+        this.progress = new CleaningProgress(offsets);
         this.holds = new TombstoneHolds(futureLogs, environment.time());
         this.shift = shift(config);
     }
@@ -160,6 +165,7 @@ public final class LogCleaner {
             return;
         }
         shift = shift(altered);
+        retryAtMs.clear();
         former.end.countDown();
         threads.removeIf(thread -> !thread.isAlive());
         if (started) {
@@ -217,7 +223,9 @@ public final class LogCleaner {
         }
     }
 
-    /** Compacts each log that is due once, on the calling thread. @return whether any was compacted */
+    /**
+     * Compacts each log that is due once, on the calling thread. @return whether another round may have work at once
+     */
     public boolean cleanDue() {
         return cleanDue(shift);
     }
@@ -226,9 +234,14 @@ public final class LogCleaner {
     private boolean cleanDue(Workers own) {
         boolean cleaned = false;
         try {
+            retryAtMs.values().removeIf(dueMs -> dueMs <= environment.time().hiResClockMs());
             List<CleaningCandidate> measured = measure();
             Map<PartitionLog, Long> limits = holds.limits(measured);
-            // A log that needs no pass has no failure, unless the cleaner has given up on it.
+            // A log that needs no pass has no failure, unless it waits for its retry.
+            uncleanable
+                    .values()
+                    .removeIf(failed -> !limits.containsKey(failed.log())
+                            && !retryAtMs.containsKey(failed.log().topicPartition()));
             failures.keySet()
                     .removeIf(log -> !limits.containsKey(log) && !uncleanable.containsKey(log.topicPartition()));
             offsets.register(limits.keySet());
@@ -270,7 +283,7 @@ public final class LogCleaner {
             return due.isPresent()
                     && clean(
                             due.get(),
-                            new RemovalLimit(Math.min(limit, due.get().firstDirty())),
+                            new RemovalLimit(Math.min(limit, due.get().removableBelow())),
                             own);
         } finally {
             states.end(log.topicPartition());
@@ -282,18 +295,21 @@ public final class LogCleaner {
     }
 
     private Optional<CleaningCandidate> candidate(PartitionLog log) {
-        if (!isCompacted(log) || uncleanable.containsKey(log.topicPartition())) {
+        if (!isCompacted(log) || retryAtMs.containsKey(log.topicPartition())) {
             return Optional.empty();
         }
         try {
             var cleanedTo = offsets.of(log);
+            long checkpoint = CleaningCandidate.firstDirty(log, cleanedTo);
+            SparedSegments spared = SparedSegments.of(log);
+            long firstDirty = progress.firstDirty(log, checkpoint, spared);
             var candidate = log.store()
                     .onDisk(
                             "computing the dirty ratio",
                             () -> CleaningCandidate.of(
-                                    log, cleanedTo, environment.clock().earlierMs()));
-            if (cleanedTo.isPresent() && cleanedTo.getAsLong() != candidate.firstDirty()) {
-                offsets.set(log, candidate.firstDirty());
+                                    log, firstDirty, spared, environment.clock().earlierMs()));
+            if (cleanedTo.isPresent() && cleanedTo.getAsLong() != checkpoint) {
+                offsets.set(log, checkpoint);
             }
             return Optional.of(candidate);
         } catch (RuntimeException | Error e) {
@@ -315,12 +331,11 @@ public final class LogCleaner {
         TopicPartition topicPartition = log.topicPartition();
         CleanerConfig limits = own.config;
         int threadCount = Math.max(1, limits.numThreads);
-        SegmentChunks chunks = new SegmentChunks(limits.ioBufferSize / threadCount / 2, own.throttler::maybeThrottle);
         LogCompaction.Resources resources = new LogCompaction.Resources(
                 // A smaller map only takes more passes, whereas a full heap would end the broker.
                 Math.min(limits.dedupeBufferSize, Runtime.getRuntime().maxMemory() / 4) / threadCount,
                 limits.dedupeBufferLoadFactor,
-                chunks,
+                limits.ioBufferSize / threadCount / 2,
                 own.throttler::maybeThrottle,
                 environment.clock(),
                 environment.time());
@@ -328,12 +343,18 @@ public final class LogCleaner {
         try {
             LogCompaction.Result result =
                     new LogCompaction(candidate, limit, resources, () -> throwIfUnwanted(log, own)).run();
-            offsets.set(log, result.cleanedTo());
+            progress.cleaned(candidate, result.cleanedTo());
+            uncleanable.remove(topicPartition);
             failures.remove(log);
             metrics.cleaned(result, startMs);
             return true;
         } catch (CleaningStates.CleaningAbortedException e) {
             LOG.debug("{}", e.getMessage());
+        } catch (LogCompaction.OutdatedException e) {
+            LOG.info("Cleaning of {} starts again, because damage was found or repaired", topicPartition);
+            // Only further damage begins a round at once, so that findings which come and go cannot keep it busy.
+            return SparedSegments.of(log).baseOffsets().size()
+                    > candidate.spared().baseOffsets().size();
         } catch (IOException | UncheckedIOException | InternalError e) {
             diskFailed(log, e);
         } catch (OutOfMemoryError e) {
@@ -354,9 +375,10 @@ public final class LogCleaner {
             failed(log, FAILING);
             LOG.error("Cleaning of {} stopped because its files cannot be used", topicPartition, e);
         } catch (RuntimeException | Error e) {
+            retryAtMs.put(topicPartition, environment.time().hiResClockMs() + RETRY_MS);
             uncleanable.put(topicPartition, candidate);
             failed(log, FAILING);
-            LOG.error("Cannot clean {}; the cleaner skips it until the broker restarts", topicPartition, e);
+            LOG.error("Cannot clean {}; the cleaner skips it for {} ms", topicPartition, RETRY_MS, e);
         }
         return false;
     }
@@ -410,12 +432,13 @@ public final class LogCleaner {
 
     /** Lowers the log's cleaned offset after a truncation to {@code offset}. */
     public void truncated(PartitionLog log, long offset) {
-        offsets.lowerTo(log, offset);
+        progress.truncated(log, offset);
     }
 
     /** Drops the state of deleted logs, so that later logs with the same names are cleaned from their start. */
     public void forget(Collection<PartitionLog> gone) {
         gone.forEach(log -> uncleanable.remove(log.topicPartition()));
+        gone.forEach(log -> retryAtMs.remove(log.topicPartition()));
         offsets.remove(gone);
     }
 

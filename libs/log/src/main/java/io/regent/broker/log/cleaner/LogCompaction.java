@@ -1,10 +1,13 @@
 package io.regent.broker.log.cleaner;
 
+import com.google.common.base.Suppliers;
+import io.regent.broker.log.DamagedRecordsException;
+import io.regent.broker.log.LogInspection;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentFiles;
+import io.regent.broker.log.SoundBatches;
 import io.regent.broker.log.batch.DecompressionBuffers;
 import io.regent.broker.log.disk.DiskSpace;
-import io.regent.broker.log.segment.SegmentChunks;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,10 +19,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegmentOffsetOverflowException;
@@ -36,6 +41,8 @@ import org.slf4j.LoggerFactory;
  * <p>A group of segments whose copy does not fit on the disk stays as it is, and the pass continues, since later groups
  * may free space. Such a pass fails at its end, so the log stays dirty. That keeps the tombstones of the records that
  * were left, because the {@link RemovalLimit} never exceeds the first dirty offset.
+ *
+ * <p>A pass uses only verified batches, and leaves the {@link SparedSegments} out. It ends when it finds more damage.
  */
 final class LogCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(LogCompaction.class);
@@ -52,22 +59,25 @@ final class LogCompaction {
     private final Resources resources;
     private final RemovalLimit limit;
     private final Runnable checkWanted;
-    private final CleanedTransactions transactions = new CleanedTransactions();
+    private final Supplier<List<AbortedTxn>> aborted = Suppliers.memoize(this::verifiedAborts);
+    private final CleanedTransactions transactions = new CleanedTransactions(aborted);
+    private final ByteBuffer input;
+
+    /** Ends a pass because damage was found or repaired after it had begun. */
+    static final class OutdatedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
 
     /**
      * What a pass may use.
      *
      * @param maxMapBytes the largest offset map
      * @param loadFactor how full the map may get
-     * @param throttle called with the bytes of each write, as {@code chunks} calls it for reads; may block
+     * @param chunkBytes the size of the buffers for reads and writes
+     * @param throttle called with the bytes of each read and write; may block
      */
     record Resources(
-            long maxMapBytes,
-            double loadFactor,
-            SegmentChunks chunks,
-            IntConsumer throttle,
-            ExpiryClock clock,
-            Time time) {}
+            long maxMapBytes, double loadFactor, int chunkBytes, IntConsumer throttle, ExpiryClock clock, Time time) {}
 
     /** @param checkWanted throws when the pass should end early */
     LogCompaction(CleaningCandidate candidate, RemovalLimit limit, Resources resources, Runnable checkWanted) {
@@ -77,6 +87,7 @@ final class LogCompaction {
         this.resources = resources;
         this.limit = limit;
         this.checkWanted = checkWanted;
+        this.input = ByteBuffer.allocate(resources.chunkBytes());
     }
 
     /**
@@ -97,7 +108,7 @@ final class LogCompaction {
             int maxEntries = (int) (map.slots() * resources.loadFactor());
             LastBatches lastBatches = new LastBatches(log);
             long cleanedTo = new OffsetMapBuilder(
-                            candidate, map, maxEntries, lastBatches, resources.chunks(), checkWanted)
+                            candidate, map, maxEntries, lastBatches, new CleanedTransactions(aborted), this::read)
                     .build();
             if (cleanedTo <= candidate.firstDirty() && cleanedTo < candidate.firstUncleanable()) {
                 throw new KafkaException("A single batch at offset " + candidate.firstDirty() + " of "
@@ -107,14 +118,17 @@ final class LogCompaction {
             long horizonMs = newHorizonMs();
             long legacyHorizonMs = legacyHorizonMs(nowMs);
             long readBytes = bytesBelow(cleanedTo);
-            long firstOffset = log.store().segments().firstSegmentBaseOffset().orElseThrow();
-            transactions.add(log.abortedTransactions(firstOffset, candidate.firstUncleanable()));
-            ByteBuffer output = ByteBuffer.allocate(resources.chunks().capacity());
+            ByteBuffer output = ByteBuffer.allocate(resources.chunkBytes());
             boolean isComplete = true;
             for (List<LogSegment> group : groups(cleanedTo)) {
+                if (candidate.spared().contains(group.getFirst())) {
+                    transactions.skipSegment();
+                    continue;
+                }
                 // The retention of a tombstone must not begin while consumers can still read the record that it
                 // deletes.
-                long retentionMs = (isComplete ? horizonMs : RecordBatch.NO_TIMESTAMP) - nowMs;
+                long retentionMs =
+                        (isComplete && !transactions.hasSkipped() ? horizonMs : RecordBatch.NO_TIMESTAMP) - nowMs;
                 var pass = new RetentionFilter.Pass(map, nowMs, retentionMs, candidate.firstUncleanable(), limit);
                 isComplete &= clean(
                         group,
@@ -140,9 +154,33 @@ final class LogCompaction {
             throw new KafkaException("Cannot hash keys", e);
         } catch (UncheckedIOException e) {
             throw e.getCause();
-        } finally {
-            resources.chunks().shrink();
+        } catch (DamagedRecordsException e) {
+            throw candidate.isOutdated() ? new OutdatedException() : e;
         }
+    }
+
+    private MemoryRecords read(SoundBatches batches) throws IOException {
+        checkWanted.run();
+        MemoryRecords records = batches.read(input);
+        resources.throttle().accept(records.sizeInBytes());
+        return records;
+    }
+
+    /**
+     * Compares the transaction indexes with the records, and reads them. An abort may be indexed in any later segment,
+     * so this reads the whole log. Only a pass that meets a transaction needs it.
+     */
+    private List<AbortedTxn> verifiedAborts() {
+        long firstOffset = log.store().segments().firstSegmentBaseOffset().orElseThrow();
+        long changes = log.store().changes();
+        LogInspection.run(log, firstOffset, log.logEndOffset(), bytes -> {
+            checkWanted.run();
+            resources.throttle().accept(bytes);
+        });
+        if (candidate.isOutdated() || !log.store().isUnchangedSince(changes)) {
+            throw new OutdatedException();
+        }
+        return log.abortedTransactions(firstOffset, candidate.firstUncleanable());
     }
 
     private long bytesBelow(long offset) {
@@ -181,7 +219,10 @@ final class LogCompaction {
         SegmentGroup current = null;
         for (int i = 0; i < segments.size(); i++) {
             long end = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : candidate.firstUncleanable();
-            if (current == null || !current.accepts(segments.get(i), end)) {
+            if (current == null
+                    || candidate.spared().contains(segments.get(i))
+                    || candidate.spared().contains(segments.get(i - 1))
+                    || !current.accepts(segments.get(i), end)) {
                 current = new SegmentGroup(config, log.space().last());
                 groups.add(current.members);
             }
@@ -252,7 +293,9 @@ final class LogCompaction {
             }
             cleaned.onBecomeInactiveSegment();
             cleaned.flush();
-            cleaned.setLastModified(group.getLast().lastModified());
+            if (group.getLast().log().file().exists()) {
+                cleaned.setLastModified(group.getLast().lastModified());
+            }
             checkWanted.run();
             log.tombstones().recordRemovalBelow(limit.removedBelow());
         } catch (IOException | RuntimeException | Error e) {
@@ -272,24 +315,25 @@ final class LogCompaction {
             throws IOException {
         boolean fits = soFar.fits();
         boolean differs = soFar.differs();
-        int position = 0;
-        while (position < source.log().sizeInBytes()) {
-            checkWanted.run();
-            MemoryRecords records = resources.chunks().read(source.log(), position);
+        SoundBatches batches = SoundBatches.of(log, source, source.baseOffset());
+        MemoryRecords records = read(batches);
+        while (records.sizeInBytes() > 0) {
             output.clear();
             var result = records.filterTo(
                     log.topicPartition(), filter, output, config.maxMessageSize(), DecompressionBuffers.SHARED);
-            position += result.bytesRead();
             ByteBuffer retained = result.outputBuffer().flip();
             differs = differs || !retained.equals(records.buffer().slice().limit(result.bytesRead()));
             if (fits && retained.hasRemaining()) {
                 fits = makeRoom(destination.size(), retained.limit());
                 if (fits) {
-                    append(destination, result.maxOffset(), MemoryRecords.readableRecords(retained), source);
+                    append(destination, result.maxOffset(), MemoryRecords.readableRecords(retained), source, batches);
                     log.space().appended(retained.limit());
                     resources.throttle().accept(retained.limit());
                 }
             }
+            // The filter stops early once its output has outgrown the buffer.
+            ByteBuffer rest = records.buffer().position(result.bytesRead()).slice();
+            records = rest.hasRemaining() ? MemoryRecords.readableRecords(rest) : read(batches);
         }
         return new Copy(fits, differs);
     }
@@ -308,11 +352,15 @@ final class LogCompaction {
         return space.measure().fitsCleaned(writtenBytes, moreBytes);
     }
 
-    private void append(LogSegment destination, long maxOffset, MemoryRecords retained, LogSegment source)
+    private void append(
+            LogSegment destination, long maxOffset, MemoryRecords retained, LogSegment source, SoundBatches rest)
             throws IOException {
         try {
             destination.append(maxOffset, retained);
         } catch (LogSegmentOffsetOverflowException e) {
+            while (read(rest).sizeInBytes() > 0) {
+                // A damaged segment must be spared instead.
+            }
             LOG.info("Segment {} spans too many offsets; splitting it now and cleaning it later", source);
             log.maintenance().split(source);
             throw new CleaningStates.CleaningAbortedException(log.topicPartition());

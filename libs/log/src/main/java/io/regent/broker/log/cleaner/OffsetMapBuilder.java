@@ -1,8 +1,8 @@
 package io.regent.broker.log.cleaner;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SoundBatches;
 import io.regent.broker.log.batch.DecompressionBuffers;
-import io.regent.broker.log.segment.SegmentChunks;
 import java.io.IOException;
 import java.security.DigestException;
 import java.util.List;
@@ -22,23 +22,27 @@ final class OffsetMapBuilder {
     private final OffsetMap map;
     private final int maxEntries;
     private final LastBatches lastBatches;
-    private final SegmentChunks chunks;
-    private final Runnable checkWanted;
-    private final CleanedTransactions transactions = new CleanedTransactions();
+    private final CleanedTransactions transactions;
+    private final Chunks chunks;
+
+    /** Reads the next batches at the pace of the pass. */
+    interface Chunks {
+        MemoryRecords read(SoundBatches batches) throws IOException;
+    }
 
     OffsetMapBuilder(
             CleaningCandidate candidate,
             OffsetMap map,
             int maxEntries,
             LastBatches lastBatches,
-            SegmentChunks chunks,
-            Runnable checkWanted) {
+            CleanedTransactions transactions,
+            Chunks chunks) {
         this.candidate = candidate;
         this.map = map;
         this.maxEntries = maxEntries;
         this.lastBatches = lastBatches;
         this.chunks = chunks;
-        this.checkWanted = checkWanted;
+        this.transactions = transactions;
     }
 
     /** @return the first offset that the map does not cover */
@@ -48,33 +52,30 @@ final class OffsetMapBuilder {
         map.updateLatestOffset(candidate.firstDirty() - 1);
         PartitionLog log = candidate.log();
         long end = candidate.firstUncleanable();
-        transactions.add(log.abortedTransactions(candidate.firstDirty(), end));
         List<LogSegment> dirty = List.copyOf(log.store().segments().values(candidate.firstDirty(), end));
         boolean full = false;
         for (int i = 0; i < dirty.size() && !full; i++) {
             long segmentEnd = i + 1 < dirty.size() ? dirty.get(i + 1).baseOffset() : end;
             full = !addSegment(dirty.get(i), segmentEnd);
         }
-        chunks.shrink();
         return map.latestOffset() + 1;
     }
 
     /** @return whether all keys of the segment fit into the map */
     private boolean addSegment(LogSegment segment, long segmentEnd) throws IOException, DigestException {
-        int position = segment.offsetIndex().lookup(candidate.firstDirty()).position;
-        while (position < segment.log().sizeInBytes()) {
-            checkWanted.run();
-            MemoryRecords records = chunks.read(segment.log(), position);
+        if (candidate.spared().contains(segment)) {
+            map.updateLatestOffset(segmentEnd - 1);
+            return true;
+        }
+        SoundBatches batches = SoundBatches.of(candidate.log(), segment, candidate.firstDirty());
+        for (MemoryRecords records = chunks.read(batches); records.sizeInBytes() > 0; records = chunks.read(batches)) {
             for (RecordBatch batch : records.batches()) {
                 lastBatches.note(batch);
                 if (!transactions.canDiscard(batch) && !batch.isControlBatch() && !addBatch(batch)) {
                     return false;
                 }
-                if (batch.lastOffset() >= candidate.firstDirty()) {
-                    map.updateLatestOffset(batch.lastOffset());
-                }
+                map.updateLatestOffset(batch.lastOffset());
             }
-            position += records.validBytes();
         }
         // Offsets at the segment's end may be missing after an earlier pass; they are covered as well.
         map.updateLatestOffset(segmentEnd - 1);

@@ -70,7 +70,7 @@ public final class TombstoneHolds {
                 .filter(each -> each.isDue() || each.releasesBelow(each.firstDirty()))
                 .collect(Collectors.toMap(
                         CleaningCandidate::log,
-                        each -> Math.min(each.firstDirty(), each.log().highWatermark())));
+                        each -> Math.min(each.removableBelow(), each.log().highWatermark())));
         Map<PartitionLog, Map<Integer, Long>> stored = others.storedOffsets(wanted);
         holds.keySet().retainAll(stored.keySet());
         Map<PartitionLog, Long> limits = new HashMap<>();

@@ -1,19 +1,24 @@
 package io.regent.broker.log.manager;
 
+import com.google.common.collect.Iterables;
+import io.regent.broker.log.DamagedRecordsException;
 import io.regent.broker.log.FollowerAppend;
 import io.regent.broker.log.LogMaintenance;
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SoundBatches;
 import io.regent.broker.log.TombstoneState;
-import java.io.IOException;
+import io.regent.broker.log.segment.DamagedRange;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.Records;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
@@ -31,11 +36,22 @@ public final class FutureLog {
 
     private final PartitionLog log;
     private final Consumer<String> checkpoint;
+    /** The offsets of batches that the source has doubted, which the copy must doubt too. */
+    private final Set<Long> doubts = ConcurrentHashMap.newKeySet();
+    /** The end of what an earlier run has copied. That part is verified again, from {@link #verifiedTo} on. */
+    private long foundEnd;
+
+    private long verifiedTo;
+    /** The source's count of changes when the copy was last found to be a prefix of it. */
+    private OptionalLong alignedAt = OptionalLong.empty();
+
+    private Optional<DamagedRange> awaited = Optional.empty();
 
     /** @param checkpoint writes the recovery points and log starts of a log directory */
     FutureLog(PartitionLog log, Consumer<String> checkpoint) {
         this.log = log;
         this.checkpoint = checkpoint;
+        this.foundEnd = log.logEndOffset();
     }
 
     /** The copy. */
@@ -54,11 +70,13 @@ public final class FutureLog {
         /** The copy holds all that the log held a moment ago. */
         CAUGHT_UP,
         /** The log ends above its last record, so there is nothing to copy until the next append. */
-        STUCK
+        STUCK,
+        /** The next batch is damaged, so the copy waits until it is repaired, given up or deleted. */
+        DAMAGED
     }
 
     /**
-     * Copies the next batches.
+     * Verifies and copies the next batches.
      *
      * @param current the partition's log
      * @param maxBytes the limit on the bytes to copy; one batch comes whole even if it is longer
@@ -66,18 +84,44 @@ public final class FutureLog {
      * @throws KafkaStorageException when a disk fails, or one of the logs is gone
      */
     public synchronized Copied copy(PartitionLog current, int maxBytes) {
-        if (align(current)) {
+        long changes = current.store().changes();
+        if (!verifyCopy(current, maxBytes) || align(current)) {
             return new Copied(Step.ADVANCED, 0);
         }
-        Records found = log.logEndOffset() < current.logEndOffset()
-                ? current.read(log.logEndOffset(), maxBytes, FetchIsolation.LOG_END, true).records
-                : MemoryRecords.EMPTY;
+        alignedAt = OptionalLong.of(changes);
+
+        MemoryRecords found;
+        try {
+            found = read(current, log.logEndOffset(), maxBytes);
+        } catch (DamagedRecordsException e) {
+            if (!awaited.equals(Optional.of(e.range()))) {
+                awaited = Optional.of(e.range());
+                LOG.warn("{}. The move to {} waits until they are repaired or given up", e.getMessage(), log.logDir());
+            }
+            return new Copied(Step.DAMAGED, 0);
+        } catch (KafkaStorageException e) {
+            if (current.store().isUnchangedSince(changes)) {
+                throw e;
+            }
+            // A repair or the cleaner has disturbed the read.
+            return new Copied(Step.ADVANCED, 0);
+        }
+        current.damage().rangesAndDoubts().stream()
+                .filter(range -> !range.losesRecords())
+                .forEach(range -> doubts.add(range.firstOffset()));
+        return extend(current, found);
+    }
+
+    private Copied extend(PartitionLog current, MemoryRecords found) {
         if (!log.tombstones()
                 .continueFrom(TombstoneState.LOCAL_SOURCE, current.tombstones().removedBelow())) {
             restartAt(current.logStartOffset());
             return new Copied(Step.ADVANCED, 0);
         }
-        int bytes = append(current, found);
+        int bytes = found.sizeInBytes() == 0
+                ? 0
+                : FollowerAppend.append(log, found, Integer.MAX_VALUE, this::restartAt)
+                        .validBytes();
         log.updateHighWatermark(current.highWatermark());
         log.maybeIncrementLogStartOffset(
                 Math.min(current.logStartOffset(), log.highWatermark()),
@@ -99,22 +143,42 @@ public final class FutureLog {
     /** A step and the bytes it copied. */
     public record Copied(Step step, int bytes) {}
 
-    private int append(PartitionLog current, Records found) {
-        if (found.sizeInBytes() == 0) {
-            return 0;
+    private static MemoryRecords read(PartitionLog from, long offset, int maxBytes) {
+        if (offset < from.logEndOffset()
+                && from.read(offset, maxBytes, FetchIsolation.LOG_END, true).records instanceof LogSlice slice
+                && slice.sizeInBytes() > 0) {
+            return from.store()
+                    .onDisk(
+                            "copying",
+                            () -> SoundBatches.in(from, slice, ByteBuffer.allocate(slice.sizeInBytes()), true));
         }
-        MemoryRecords records = current.store().onDisk("copying", () -> inMemory(found));
-        return FollowerAppend.append(log, records, Integer.MAX_VALUE, this::restartAt)
-                .validBytes();
+        return MemoryRecords.EMPTY;
     }
 
-    private static MemoryRecords inMemory(Records records) throws IOException {
-        if (records instanceof MemoryRecords already) {
-            return already;
+    /**
+     * Verifies more of what an earlier run has copied, and empties a damaged copy. Returns whether copying may
+     * continue.
+     */
+    private boolean verifyCopy(PartitionLog current, int maxBytes) {
+        try {
+            for (long bytes = 0; verifiedTo < foundEnd && bytes <= maxBytes; ) {
+                MemoryRecords read = read(log, Math.max(verifiedTo, log.logStartOffset()), maxBytes);
+                verifiedTo = read.sizeInBytes() == 0
+                        ? foundEnd
+                        : Iterables.getLast(read.batches()).nextOffset();
+                bytes += read.sizeInBytes();
+            }
+        } catch (DamagedRecordsException e) {
+            LOG.warn(
+                    "The future replica in {} is damaged at the offsets {}",
+                    log.dir(),
+                    e.range().offsets());
         }
-        ByteBuffer buffer = ByteBuffer.allocate(records.sizeInBytes());
-        ((LogSlice) records).inFile().readInto(buffer, 0);
-        return MemoryRecords.readableRecords(buffer);
+        if (!log.damage().isSound() || log.logStartOffset() > current.logStartOffset()) {
+            restartAt(current.logStartOffset());
+            return false;
+        }
+        return verifiedTo >= foundEnd;
     }
 
     /**
@@ -129,6 +193,10 @@ public final class FutureLog {
         if (end < current.logStartOffset()) {
             restartAt(current.logStartOffset());
             return true;
+        }
+        if (alignedAt.isPresent() && current.store().isUnchangedSince(alignedAt.getAsLong())) {
+            // A batch whose epoch disagrees with the source's checkpoint would otherwise be copied again and again.
+            return false;
         }
         OptionalInt epoch = log.latestEpoch();
         // Records of the formats before v2 leave a log without epochs, though the copy may have some from earlier
@@ -172,6 +240,7 @@ public final class FutureLog {
     private void restartAt(long offset) {
         LOG.info("The future replica of {} in {} restarts at offset {}", topicPartition(), log.logDir(), offset);
         log.truncateFullyAndStartAt(offset);
+        foundEnd = 0;
         checkpoint.accept(log.logDir());
     }
 
@@ -198,6 +267,7 @@ public final class FutureLog {
     void inherit(PartitionLog current) {
         current.topicId().ifPresent(log::assignTopicId);
         log.inheritEpochs(current);
+        doubts.forEach(offset -> log.verify(offset, 0));
         log.updateHighWatermark(current.highWatermark());
         if (log.store().recoveryPoint() < current.store().recoveryPoint()) {
             // Records that were flushed in the former directory must be flushed in the new one.

@@ -12,7 +12,6 @@ import org.apache.kafka.common.record.MemoryRecords;
  * one thread. What it returns is valid until the next read.
  */
 public final class SegmentChunks {
-    private final int usualSize;
     private final IntConsumer throttle;
     private ByteBuffer buffer;
 
@@ -22,13 +21,8 @@ public final class SegmentChunks {
     }
 
     public SegmentChunks(ByteBuffer buffer, IntConsumer throttle) {
-        this.usualSize = buffer.capacity();
         this.throttle = throttle;
         this.buffer = buffer;
-    }
-
-    public int capacity() {
-        return buffer.capacity();
     }
 
     /**
@@ -67,12 +61,5 @@ public final class SegmentChunks {
         file.readInto(buffer, position);
         throttle.accept(buffer.limit());
         return MemoryRecords.readableRecords(buffer);
-    }
-
-    /** Gives the memory of an unusually long batch back. */
-    public void shrink() {
-        if (buffer.capacity() > usualSize) {
-            buffer = ByteBuffer.allocate(usualSize);
-        }
     }
 }

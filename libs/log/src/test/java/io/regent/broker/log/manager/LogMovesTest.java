@@ -10,6 +10,8 @@ import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SpoiledBatch;
+import io.regent.broker.log.segment.DamagedRange;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +31,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves between log directories that are interrupted by a restart, a truncation or a deletion. */
 class LogMovesTest {
@@ -129,6 +134,61 @@ class LogMovesTest {
         start();
 
         assertThat(log().logDir()).isEqualTo(temp.resolve("b").toString());
+        assertThat(values(log(), 0)).containsExactly("1", "2", "3");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aMoveWaitsBeforeDamageUntilItIsRepaired(SpoiledBatch.Flaw flaw) throws IOException {
+        copied();
+        append(log(), "4", "5", "6");
+        LogFixture.roll(log());
+        append(log(), "7");
+        SpoiledBatch batch = new SpoiledBatch(log(), 4).with(flaw);
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isEmpty();
+        }
+        assertThat(copy().copy(log(), CHUNK_BYTES).step()).isEqualTo(FutureLog.Step.DAMAGED);
+        assertThat(copy().log().logEndOffset()).isEqualTo(4);
+        assertThat(log().damage().isSound()).isFalse();
+
+        batch.repair();
+        copyAll();
+        assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isPresent();
+        assertThat(values(log(), 0)).containsExactly("1", "2", "3", "4", "5", "6", "7");
+    }
+
+    @Test
+    void anEpochThatIsOnlyDoubtfulMovesWithItsDoubt() throws IOException {
+        copied();
+        append(log(), "4");
+        LogFixture.roll(log());
+        append(log(), "5");
+        new SpoiledBatch(log(), 3).with(SpoiledBatch.Flaw.EPOCH);
+
+        copy().copy(log(), CHUNK_BYTES);
+
+        assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isPresent();
+        assertThat(log().damage().rangesAndDoubts())
+                .extracting(DamagedRange::offsets)
+                .containsExactly("3-3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyStartsAgainAfterARestartOnlyIfItIsDamaged(boolean isDamaged) throws IOException {
+        copied();
+        if (isDamaged) {
+            new SpoiledBatch(copy().log(), 1).with(SpoiledBatch.Flaw.VALUE);
+        }
+        stop();
+        start();
+
+        copy().copy(log(), CHUNK_BYTES);
+        assertThat(copy().log().logEndOffset()).isEqualTo(isDamaged ? 0 : 3);
+
+        assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isPresent();
         assertThat(values(log(), 0)).containsExactly("1", "2", "3");
     }
 

@@ -21,6 +21,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.junit.jupiter.api.AfterEach;
@@ -47,14 +48,23 @@ class LogWarningsTest {
     }
 
     @Test
-    void aLogThatTheCleanerHasGivenUpStaysReported() throws IOException {
+    void aFailedLogIsReportedUntilARetrySucceeds() throws IOException {
         writeSegment(2);
         assertThat(logs.manager.cleaner().cleanDue()).isTrue();
         assertThat(logs.manager.reserve().findings("broker 1")).isEmpty();
 
         var damaged = log.store().segments().activeSegment().log();
         writeSegment(100);
-        damaged.channel().write(ByteBuffer.wrap(new byte[] {-1}), DefaultRecordBatch.RECORDS_COUNT_OFFSET);
+        Path file = damaged.file().toPath();
+        byte[] sound = Files.readAllBytes(file);
+        // The batch is malformed although its checksum is right, so it does not count as damaged.
+        byte[] malformed = sound.clone();
+        malformed[DefaultRecordBatch.RECORDS_COUNT_OFFSET] = -1;
+        MemoryRecords.readableRecords(ByteBuffer.wrap(malformed))
+                .batchIterator()
+                .next()
+                .setMaxTimestamp(TimestampType.CREATE_TIME, 1);
+        Files.write(file, malformed);
         for (int round = 0; round < 3; round++) {
             logs.manager.cleaner().cleanDue();
         }
@@ -63,6 +73,12 @@ class LogWarningsTest {
                 .singleElement()
                 .asString()
                 .contains("cannot compact a log", "topic events");
+
+        Files.write(file, sound);
+        assertThat(logs.manager.cleaner().cleanDue()).isFalse();
+        logs.time.sleep(600_000);
+        assertThat(logs.manager.cleaner().cleanDue()).isTrue();
+        assertThat(logs.manager.reserve().findings("broker 1")).isEmpty();
     }
 
     @Test

@@ -155,7 +155,7 @@ class TimePositionsIT {
 
         // These are the only logs that Kafka writes in every format, so the verifier is tried on them too.
         SoundLogs.assertSound(
-                cluster.local().files().logDirs(NodeName.broker(KAFKA)).getFirst(), topic);
+                cluster.local().files().logDirs(NodeName.broker(KAFKA)).getFirst(), topic + "-" + (KAFKA - 1));
         checkResetAndTrim(topic, List.of(new Log(stored, 3)), day(130));
     }
 

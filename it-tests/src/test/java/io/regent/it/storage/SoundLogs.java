@@ -26,22 +26,25 @@ import org.apache.kafka.storage.internals.log.LogSegment;
 public final class SoundLogs {
     private SoundLogs() {}
 
-    /** Dumps the logs whose names have this prefix, and scans a copy of them. Their broker may be running, but idle. */
-    public static void assertSound(Path logDir, String prefix) throws Exception {
+    /** Dumps one log, or all for an empty name, and scans a copy. Their broker may be running, but idle. */
+    public static void assertSound(Path logDir, String logName) throws Exception {
         Path copy = Files.createTempDirectory("scanned");
         try (Stream<Path> files = Files.walk(logDir, 1)) {
             for (Path file : files.skip(1).toList()) {
                 String name = file.getFileName().toString();
-                if (Files.isDirectory(file) && name.startsWith(prefix)) {
+                if (Files.isDirectory(file) && name.startsWith(logName)) {
                     StoredFiles.regent("dump", file.toString(), "--summary");
                     Files.createDirectory(copy.resolve(name));
                     for (Path part : DurableFiles.list(file)) {
-                        Files.copy(part, copy.resolve(name).resolve(part.getFileName()));
+                        if (!part.toString().endsWith(".tmp")) {
+                            Files.copy(part, copy.resolve(name).resolve(part.getFileName()));
+                        }
                     }
                 } else if (name.endsWith("-checkpoint") || name.endsWith("cleanshutdown")) {
                     Files.copy(file, copy.resolve(name));
                 }
             }
+            assertThat(copy.resolve(logName)).isDirectory();
             scan(copy);
         } finally {
             Utils.delete(copy.toFile());

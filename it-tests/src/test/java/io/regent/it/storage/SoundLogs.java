@@ -46,6 +46,12 @@ public final class SoundLogs {
             }
             assertThat(copy.resolve(logName)).isDirectory();
             scan(copy);
+            // The copy now has the files that this version leaves at a clean shutdown.
+            for (Path log : DurableFiles.list(copy)) {
+                if (Files.isDirectory(log)) {
+                    StoredFiles.regent("dump", log.toString(), "--summary");
+                }
+            }
         } finally {
             Utils.delete(copy.toFile());
         }

@@ -71,11 +71,27 @@ public final class OffsetCheckpointFile {
         return offsets;
     }
 
+    /** Parses a file's lines, unless any of them is damaged or missing. */
+    static Optional<Map<TopicPartition, Long>> parseIfSound(List<String> lines) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        lines.stream()
+                .skip(HEADER_LINES)
+                .flatMap(line -> LINES.fromString(line).stream())
+                .forEach(entry -> offsets.put(entry.getKey(), entry.getValue()));
+        return hasRightHeader(lines) && offsets.size() == lines.size() - HEADER_LINES
+                ? Optional.of(offsets)
+                : Optional.empty();
+    }
+
+    private static boolean hasRightHeader(List<String> lines) {
+        List<String> expected = List.of(String.valueOf(VERSION), String.valueOf(lines.size() - HEADER_LINES));
+        return Collections.indexOfSubList(lines, expected) == 0;
+    }
+
     /** Returns the lines after the header. If that does not fit them, only lines with a checksum count. */
     private List<String> entryLines() throws IOException {
         List<String> lines = Files.readAllLines(path.toPath(), StandardCharsets.ISO_8859_1);
-        List<String> header = List.of(String.valueOf(VERSION), String.valueOf(lines.size() - HEADER_LINES));
-        if (lines.isEmpty() || Collections.indexOfSubList(lines, header) == 0) {
+        if (lines.isEmpty() || hasRightHeader(lines)) {
             return lines.stream().skip(HEADER_LINES).toList();
         }
         List<String> sound =

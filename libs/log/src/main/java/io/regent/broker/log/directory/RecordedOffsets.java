@@ -1,5 +1,6 @@
 package io.regent.broker.log.directory;
 
+import io.regent.broker.log.files.LogDirNames;
 import io.regent.broker.log.verify.FileFindings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 
 /**
@@ -19,7 +18,6 @@ import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
  * no file, and takes no lock. Read it before the logs, since a running broker raises the offsets. Used by one thread.
  */
 public final class RecordedOffsets {
-    private static final Pattern LINE = Pattern.compile("([\\w.-]+) (\\d+) (-1|\\d{1,18})");
 
     /** A checkpoint of this size has a million partitions. */
     private static final int MAX_BYTES = 64 << 20;
@@ -55,16 +53,13 @@ public final class RecordedOffsets {
             }
             List<String> lines =
                     Files.size(file) > MAX_BYTES ? List.of() : Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-            Map<String, Long> offsets = new TreeMap<>();
-            lines.stream()
-                    .map(LINE::matcher)
-                    .filter(Matcher::matches)
-                    .forEach(line -> offsets.put(line.group(1) + "-" + line.group(2), Long.parseLong(line.group(3))));
-            if (lines.size() == offsets.size() + 2
-                    && lines.subList(0, 2).equals(List.of("0", String.valueOf(offsets.size())))) {
+            var parsed = OffsetCheckpointFile.parseIfSound(lines);
+            if (parsed.isPresent()) {
+                Map<String, Long> offsets = new TreeMap<>();
+                parsed.get().forEach((partition, offset) -> offsets.put(LogDirNames.of(partition), offset));
                 return offsets;
             }
-            findings.problem(file, "It cannot be parsed.");
+            findings.problem(file, "It cannot be parsed, or a line has a wrong checksum.");
         } catch (IOException e) {
             findings.problem(file, "It cannot be read: " + e);
         }

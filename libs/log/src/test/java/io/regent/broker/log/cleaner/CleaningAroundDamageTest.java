@@ -237,6 +237,22 @@ class CleaningAroundDamageTest {
         assertThat(readable()).containsExactly("a=committed", "COMMIT", "b=2", "COMMIT");
     }
 
+    @Test
+    void cleaningStopsBeforeDoubtfulTransactionsUntilTheyAreTrusted() throws IOException {
+        segment("a=1", "a=2");
+        inTransaction("a=3");
+        end(ControlRecordType.COMMIT);
+        segment();
+        log.damage().doubtTransactionsFrom(2);
+
+        clean();
+        assertThat(readable()).containsExactly("a=2", "a=3", "COMMIT");
+
+        log.damage().trustTransactions();
+        clean();
+        assertThat(readable()).containsExactly("a=3", "COMMIT");
+    }
+
     private Path firstFile(String suffix) {
         return log.dir().toPath().resolve("0".repeat(20) + suffix);
     }

@@ -113,8 +113,15 @@ class RangeDiscardTest {
         }
         assertThat(copy.log().lastStableOffset()).isEqualTo(own.log().logEndOffset());
         assertThat(readCommitted(copy.log())).isEqualTo(committed);
+        inspect();
         own.restart();
         assertThat(readCommitted(own.log())).isEqualTo(committed);
+    }
+
+    private void inspect() {
+        LogInspection.run(own.log(), 0, Long.MAX_VALUE, bytes -> {});
+        own.fixture.scheduler.advance(0);
+        assertThat(own.log().damage().isSound()).isTrue();
     }
 
     /** Filters as a consumer does: a producer counts as aborted from an entry's first offset to its next abort. */
@@ -171,8 +178,8 @@ class RangeDiscardTest {
         own.fixture.scheduler.advance(3_600_000);
         RangeDiscard.run(own.log(), range);
         own.fixture.scheduler.advance(0);
-        assertThat(own.log().lastStableOffset()).isEqualTo(4);
-        // INSPECT
+        inspect();
+        assertOutcomes();
     }
 
     @Test

@@ -139,7 +139,10 @@ final class LostMarkers {
             while (producers.size() > room && !unseen.isEmpty() && walk.hasNext()) {
                 if (walk.next() instanceof SegmentWalk.Sound sound) {
                     RecordBatch batch = sound.batch();
-                    if (batch.isControlBatch() && unseen.remove(batch.producerId()) && commits(batch)) {
+                    if (batch.isControlBatch()
+                            && unseen.remove(batch.producerId())
+                            && commits(batch)
+                            && !abortsBetween(range, batch)) {
                         producers.remove(batch.producerId());
                     }
                 }
@@ -148,6 +151,13 @@ final class LostMarkers {
         if (producers.size() > room) {
             throw undecided(producers);
         }
+    }
+
+    /** Whether further damage hides an abort of the marker's producer, which would cover an unmarked transaction. */
+    private boolean abortsBetween(DamagedRange range, RecordBatch marker) {
+        return log.abortedTransactions(range.segment(), marker.baseOffset()).stream()
+                .anyMatch(
+                        abort -> abort.producerId() == marker.producerId() && abort.lastOffset() >= range.endOffset());
     }
 
     private static boolean commits(RecordBatch control) {

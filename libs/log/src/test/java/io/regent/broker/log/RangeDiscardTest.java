@@ -98,7 +98,8 @@ class RangeDiscardTest {
             committed.remove(offset);
         }
 
-        for (DamagedRange range : own.findDamage()) {
+        // An earlier range may need the markers of a later one. A broker finds that order by its retries.
+        for (DamagedRange range : own.findDamage().reversed()) {
             RangeDiscard.run(own.log(), range);
         }
 
@@ -149,6 +150,23 @@ class RangeDiscardTest {
             }
         }
         return offsets;
+    }
+
+    @Test
+    void aCommitBehindALostAbortDoesNotStandInForALostCommit() throws IOException {
+        write(1);
+        write(2);
+        end(1, true);
+        write(1);
+        write(1);
+        end(1, false);
+        write(1);
+        end(1, true);
+        end(2, true);
+        own.flip(2, CHECKED_BYTE);
+        own.flip(5, CHECKED_BYTE);
+        RangeDiscard.run(own.log(), own.findDamage().getFirst(), own.findDamage());
+        assertOutcomes();
     }
 
     @Test

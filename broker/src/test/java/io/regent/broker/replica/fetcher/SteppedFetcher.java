@@ -1,5 +1,6 @@
 package io.regent.broker.replica.fetcher;
 
+import org.apache.kafka.common.errors.KafkaStorageException;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.SpareSenders;
 import io.regent.broker.log.TestSegment;
@@ -99,8 +100,7 @@ public final class SteppedFetcher implements AutoCloseable {
             return response.setRecords(inMemory(read.fetchedData.records))
                     .setHighWatermark(read.highWatermark)
                     .setLogStartOffset(read.logStartOffset);
-        } catch (OffsetOutOfRangeException e) {
-            return response.setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code());
+        } catch (OffsetOutOfRangeException | KafkaStorageException e) { return new FetchResponseData.PartitionData().setErrorCode(Errors.forException(e).code());
         }
     }
 

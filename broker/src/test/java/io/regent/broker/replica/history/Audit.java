@@ -1,5 +1,7 @@
 package io.regent.broker.replica.history;
 
+import io.regent.broker.log.DamagedRecordsException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.PartitionLog;
@@ -34,6 +36,7 @@ final class Audit {
     private final PartitionLog log;
     private final Judge judge;
     private final Random random;
+private final boolean isDamaged;
     private final List<Item> stored = new ArrayList<>();
     private final Judge.View expected;
 
@@ -41,11 +44,27 @@ final class Audit {
     private record Fetched(List<Item> items, long position) {}
 
     Audit(PartitionLog log, Judge judge, Random random) {
+        this(log, judge, random, false);
+    }
+
+    /** Checks that a damaged replica refuses only the fetches that meet its damage, and skips nothing in the others. */
+    static void aroundDamage(PartitionLog log, Judge judge, Random random) {
+        Audit audit = new Audit(log, judge, random, true);
+        audit.checkFetches(FetchIsolation.HIGH_WATERMARK, log.highWatermark());
+        audit.checkFetches(FetchIsolation.TXN_COMMITTED, log.lastStableOffset());
+    }
+
+    private Audit(PartitionLog log, Judge judge, Random random, boolean isDamaged) {
+        this.isDamaged = isDamaged;
         this.log = log;
         this.judge = judge;
         this.random = random;
         assertThat(log.logEndOffset()).as("the log end").isEqualTo(judge.end());
         for (long offset = log.logStartOffset(); offset < judge.end(); ) {
+            if (isWithheld(offset, FetchIsolation.LOG_END)) {
+                offset++;
+                continue;
+            }
             Fetched fetched = fetch(offset, Integer.MAX_VALUE, FetchIsolation.LOG_END);
             assertThat(fetched.position()).as("the position after a fetch").isGreaterThan(offset);
             stored.addAll(fetched.items());
@@ -68,12 +87,27 @@ final class Audit {
     /** Fetches once from each offset. A consumer keeps only its position, so that covers every series of fetches. */
     private void checkFetches(FetchIsolation isolation, long bound) {
         for (long offset = log.logStartOffset(); offset <= bound; offset++) {
-            int maxBytes = drawFetchSize(random);
+            if (isWithheld(offset, isolation)) { continue; }
+int maxBytes = drawFetchSize(random);
             Fetched fetched = fetch(offset, maxBytes, isolation);
             long end = fetched.position() == offset ? bound : Math.min(bound, fetched.position());
             assertThat(fetched.items())
                     .as("a fetch (%s) of %d bytes at offset %d", isolation, maxBytes, offset)
                     .isEqualTo(expected.records(offset, end, isolation == FetchIsolation.TXN_COMMITTED));
+        }
+    }
+
+    private boolean isWithheld(long offset, FetchIsolation isolation) {
+        try {
+            if (isDamaged) {
+                log.read(offset, 1, isolation, true);
+            }
+            return false;
+        } catch (DamagedRecordsException e) {
+            assertThat(e.range().endOffset()).as("the end of the damage").isGreaterThan(offset);
+            return true;
+        } catch (KafkaStorageException e) {
+            return isolation == FetchIsolation.TXN_COMMITTED && log.damage().doubtfulTransactions().isPresent();
         }
     }
 

@@ -1,5 +1,8 @@
 package io.regent.broker.replica.history;
 
+import io.regent.broker.log.LogInspection;
+import io.regent.metadata.RegistrationTag;
+import org.apache.kafka.common.Uuid;
 import static io.regent.broker.replica.control.TestBroker.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,7 +34,9 @@ final class Replica implements AutoCloseable {
     /** A member of every ISR that never fetches, so that only the history raises the high watermark. */
     private static final int SILENT_MEMBER = 9;
 
-    final int id;
+    private static final Uuid TOPIC_ID = new Uuid(0x1234_5678_9abc_def0L, 0x0fed_cba9_8765_4321L);
+
+final int id;
     private final SharedParts shared;
     private final ManagedLogs logs;
     private PartitionContext context;
@@ -47,6 +52,9 @@ final class Replica implements AutoCloseable {
 
     void start() {
         logs.start();
+logs.manager.setBrokerEpoch(() -> 1);
+logs.manager.getLog(PARTITION).ifPresent(log -> log.repairTopicId(TOPIC_ID));
+logs.manager.getOrCreate(PARTITION, Optional.of(TOPIC_ID), true);
         context = shared.contextOf(id, logs.manager, logs.time);
         partitions = new PartitionRegistry(context);
         log().updateHighWatermark(logs.manager.readHighWatermarks().getOrDefault(PARTITION, 0L));
@@ -103,7 +111,7 @@ final class Replica implements AutoCloseable {
         LogCleaner cleaner = logs.manager.cleaner();
         cleaner.holds().setOtherReplicas(wanted -> Maps.transformValues(wanted, offset -> stored));
         cleaner.cleanDue();
-        assertThat(cleaner.warnings(toString())).as("the cleaner's warnings").isEmpty();
+        if (log().damage().isSound()) { assertThat(cleaner.warnings(toString())).as("the cleaner's warnings").isEmpty(); }
     }
 
     /** Runs the broker's periodic jobs: flushes, checkpoints, the deletion of segments and the expiry of producers. */
@@ -112,6 +120,29 @@ final class Replica implements AutoCloseable {
         logs.manager.writeHighWatermarks(PartitionLog::highWatermark);
         logs.manager.deleteOldSegments();
         log().producers().removeExpired(logs.time.milliseconds());
+    }
+
+    /** Does what the background scan does in a pass. */
+    void scan() {
+log().verifyEpochs();
+        log().damage().requestScan(0, Long.MAX_VALUE);
+        serveScanRequests();
+    }
+
+    void serveScanRequests() {
+        for (int round = 0; round < 2; round++) {
+            logs.scheduler.advance(0);
+            log().damage().takeScanRequest().ifPresent(request -> LogInspection.run(log(), request.firstOffset(), request.endOffset(), bytes -> {}));
+        }
+    }
+
+    /** Whether the broker tells the controller that it may have lost records. */
+    boolean hasCrashed() {
+        return logs.manager.previousBrokerEpoch() == RegistrationTag.UNCLEAN;
+    }
+
+    boolean isOnline() {
+        return logs.manager.getLog(PARTITION).filter(log -> log.store().isReadable()).isPresent();
     }
 
     void stop(boolean crashes) {

@@ -128,6 +128,10 @@ public final class LogLoader {
             this(clean, logStartOffset, recoveryPoint, OptionalLong.empty());
         }
 
+        Checkpoints flushedAtLeastTo(long offset) {
+            return new Checkpoints(clean, logStartOffset, Math.max(recoveryPoint, offset), cleanedTo);
+        }
+
         /** The offset below which all records have reached the disk. */
         long flushedTo() {
             return clean ? Long.MAX_VALUE : recoveryPoint;
@@ -171,9 +175,17 @@ public final class LogLoader {
             File dir, LogConfig config, Checkpoints origin, LogEnvironment environment, Optional<Uuid> topicId)
             throws IOException {
         LogListing listing = LogListing.of(dir);
+        Checkpoints known = origin;
+        OptionalLong missing = MissingSegments.replaceIn(listing, origin);
+        if (missing.isPresent()) {
+            listing = LogListing.of(dir);
+            // No power cut removes a segment and leaves its indexes, so recovery must not end the log there.
+            known = origin.flushedAtLeastTo(listing.baseOffsets().higher(missing.getAsLong()));
+        }
         Optional<Uuid> storedId = MetadataFiles.readTopicId(listing);
         List<EpochEntry> storedEpochs = MetadataFiles.readEpochs(listing);
-        LogLoader loader = new LogLoader(listing, config, origin, storedEpochs, environment);
+        LogLoader loader = new LogLoader(listing, config, known, storedEpochs, environment);
+missing.ifPresent(loader.damaged::add);
         SegmentStore.LoadedLog loaded = LogEnvironment.readingFiles(loader::load);
         SegmentStore store = new SegmentStore(dir, config, loader.segments, environment, loaded);
         PartitionLog log = new PartitionLog(environment, store, loader.epochs, loader.producers, loaded, storedId);
@@ -190,11 +202,7 @@ public final class LogLoader {
     }
 
     private SegmentStore.LoadedLog load() throws IOException {
-        OptionalLong missing = MissingSegments.replaceIn(listing, stored);
-        if (missing.isPresent()) {
-            damaged.add(missing.getAsLong());
-            listing = LogListing.of(dir);
-        }
+        
         listing = new InterruptedSwaps(dir, config, environment.time()).finishOrUndo(listing);
         for (File file : listing.endingIn(LogFileUtils.DELETED_FILE_SUFFIX)) {
             RollNote.parse(file).ifPresent(note -> notes.put(note.baseOffset(), note));

@@ -40,21 +40,22 @@ final class MissingSegments {
         }
         if (missing.size() != 1
                 || !listing.endingIn(SegmentFiles.SWAP_SUFFIX).isEmpty()
-                || !hadFlushedRecords(listing, missing.getFirst(), stored)) {
+                || !hadRecords(listing, missing.getFirst(), stored)) {
             return OptionalLong.empty();
         }
         Files.createFile(LogFileUtils.logFile(listing.dir(), missing.getFirst()).toPath());
         return OptionalLong.of(missing.getFirst());
     }
 
-    private static boolean hadFlushedRecords(LogListing listing, long base, LogLoader.Checkpoints stored)
+    /** A later segment that may not have been flushed is left to {@link LostTails}. */
+private static boolean hadRecords(LogListing listing, long base, LogLoader.Checkpoints stored)
             throws IOException {
         NavigableSet<Long> others = listing.baseOffsets();
         Long end = others.higher(base);
         Long previous = others.lower(base);
         return end != null
                 && end > stored.logStartOffset()
-                && end <= stored.flushedTo()
+                && (end <= stored.flushedTo() || previous == null)
                 && (previous == null || IndexEnds.of(listing.dir(), previous).lieBelow(base))
                 && CutEnd.find(
                                 (target, position) -> -1,

@@ -52,7 +52,8 @@ final class SegmentRecovery {
     /** The end of the batches that were found valid so far. */
     private int position;
 
-    private int keptOffsetBytes;
+    private boolean hasGaps;
+private int keptOffsetBytes;
     private int keptTimeBytes;
     private int indexedPosition;
     private long indexedTimestamp = RecordBatch.NO_TIMESTAMP;
@@ -195,7 +196,7 @@ final class SegmentRecovery {
         return !skipped.isEmpty() && skipped.getFirst().position() == position;
     }
 
-    /** Rejects a batch behind a gap if it would exactly fill the offsets up to whatever follows it. */
+    /** Rejects a batch behind a gap if it would exactly fill the offsets up to whatever follows it. Nothing follows the log's last unflushed batch, so that one is rejected if it makes the only gap, and by one bit. */
     private void requireUnmoved(RecordBatch batch, ByteBuffer chunk, int index) throws IOException {
         long stored = chunk.getLong(index);
         if (stored == nextOffset) {
@@ -210,10 +211,12 @@ final class SegmentRecovery {
             segment.log().readInto(offset, position + size);
             following = offset.getLong();
         }
-        if (following == nextOffset + batch.nextOffset() - stored) {
-            throw new CorruptRecordException(
-                    "Offset " + stored + " lies between " + (nextOffset - 1) + " and " + following);
+        boolean isUnconfirmed = following <= nextOffset && position + size == segment.size() && nextOffset >= flushedTo ;
+        boolean seemsFlipped = !hasGaps && batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && Long.bitCount(stored ^ nextOffset) == 1;
+        if (following == nextOffset + batch.nextOffset() - stored || (isUnconfirmed && seemsFlipped)) {
+            throw new CorruptRecordException("Offset " + stored + " stands in the place of offset " + nextOffset);
         }
+        hasGaps = true;
     }
 
     /** Checks the offset and the leader epoch, which the checksum does not cover. */

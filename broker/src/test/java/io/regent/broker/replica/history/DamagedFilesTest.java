@@ -1,0 +1,55 @@
+package io.regent.broker.replica.history;
+
+import com.google.common.collect.TreeMultiset;
+import com.google.common.collect.Multiset;
+import io.regent.broker.log.power.InMemory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.utils.Utils;
+import io.regent.broker.replica.history.DamageTrial.Outcome;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * One damaged file costs no record. {@code -Dseed} sets the first {@link DamageTrial}, and {@code -Dseeds} their number.
+ * The test prints the outcomes for each kind of file.
+ */
+@Tag("thorough")
+class DamagedFilesTest {
+    private static final long FIRST_SEED = Long.getLong("seed", 0);
+    private static final int SEEDS = Integer.getInteger("seeds", 400);
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void noRecordIsLostWrongOrSkipped(@TempDir(factory = InMemory.class) Path root) throws Exception {
+        Map<String, Multiset<Outcome>> outcomes = new TreeMap<>();
+        List<AssertionError> failures = new ArrayList<>();
+        Path dir = root.resolve("trial");
+        try (SharedParts shared = new SharedParts()) {
+            for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+                DamageTrial trial = new DamageTrial(seed, dir, shared);
+                try (trial) {
+                    Outcome outcome = trial.run();
+                    for (String kind : List.of(trial.injury().kind(), "(all files)")) {
+                        outcomes.computeIfAbsent(kind, any -> TreeMultiset.create()).add(outcome);
+                    }
+                } catch (AssertionError | RuntimeException e) {
+                    failures.add(new AssertionError("Seed " + seed + " failed after these steps:\n" + trial.trace(), e));
+                    failures.getLast().printStackTrace(System.out);
+                } finally {
+                    Utils.delete(dir.toFile());
+                }
+            }
+        }
+        outcomes.forEach((kind, counts) -> System.out.println("Outcomes for " + kind + ": " + counts));
+        if (!failures.isEmpty()) {
+            throw new AssertionError(failures.size() + " of " + SEEDS + " trials failed", failures.getFirst());
+        }
+    }
+}

@@ -1,6 +1,5 @@
 package io.regent.broker.replica.fetcher;
 
-import org.apache.kafka.common.errors.KafkaStorageException;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.SpareSenders;
 import io.regent.broker.log.TestSegment;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -100,7 +100,9 @@ public final class SteppedFetcher implements AutoCloseable {
             return response.setRecords(inMemory(read.fetchedData.records))
                     .setHighWatermark(read.highWatermark)
                     .setLogStartOffset(read.logStartOffset);
-        } catch (OffsetOutOfRangeException | KafkaStorageException e) { return new FetchResponseData.PartitionData().setErrorCode(Errors.forException(e).code());
+        } catch (OffsetOutOfRangeException | KafkaStorageException e) {
+            return new FetchResponseData.PartitionData()
+                    .setErrorCode(Errors.forException(e).code());
         }
     }
 

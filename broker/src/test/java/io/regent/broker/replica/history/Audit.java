@@ -1,9 +1,8 @@
 package io.regent.broker.replica.history;
 
-import io.regent.broker.log.DamagedRecordsException;
-import org.apache.kafka.common.errors.KafkaStorageException;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.DamagedRecordsException;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.fetcher.SteppedFetcher;
 import io.regent.broker.replica.history.Judge.Batch;
@@ -19,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.ControlRecordType;
@@ -36,7 +36,7 @@ final class Audit {
     private final PartitionLog log;
     private final Judge judge;
     private final Random random;
-private final boolean isDamaged;
+    private final boolean isDamaged;
     private final List<Item> stored = new ArrayList<>();
     private final Judge.View expected;
 
@@ -87,8 +87,10 @@ private final boolean isDamaged;
     /** Fetches once from each offset. A consumer keeps only its position, so that covers every series of fetches. */
     private void checkFetches(FetchIsolation isolation, long bound) {
         for (long offset = log.logStartOffset(); offset <= bound; offset++) {
-            if (isWithheld(offset, isolation)) { continue; }
-int maxBytes = drawFetchSize(random);
+            if (isWithheld(offset, isolation)) {
+                continue;
+            }
+            int maxBytes = drawFetchSize(random);
             Fetched fetched = fetch(offset, maxBytes, isolation);
             long end = fetched.position() == offset ? bound : Math.min(bound, fetched.position());
             assertThat(fetched.items())
@@ -107,7 +109,8 @@ int maxBytes = drawFetchSize(random);
             assertThat(e.range().endOffset()).as("the end of the damage").isGreaterThan(offset);
             return true;
         } catch (KafkaStorageException e) {
-            return isolation == FetchIsolation.TXN_COMMITTED && log.damage().doubtfulTransactions().isPresent();
+            return isolation == FetchIsolation.TXN_COMMITTED
+                    && log.damage().doubtfulTransactions().isPresent();
         }
     }
 

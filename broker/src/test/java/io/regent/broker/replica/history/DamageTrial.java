@@ -1,21 +1,14 @@
 package io.regent.broker.replica.history;
 
-import io.regent.broker.log.RangeRepair;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.RangeRepair;
 import io.regent.broker.log.manager.ManagedLogs;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.replica.fetcher.SteppedFetcher;
-import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.storage.internals.log.FetchIsolation;
-import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.regent.broker.replica.history.Judge.Batch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.storage.internals.log.FetchIsolation;
+import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 
 /**
  * One {@link Injury} to one of two replicas, drawn from a seed. Before anything scans it, the damaged replica is read,
@@ -88,13 +88,20 @@ final class DamageTrial implements AutoCloseable {
         compacted = random.nextInt(3) == 0;
         judge = new Judge(compacted);
         Map<String, String> topic = Map.of(
-                "cleanup.policy", compacted ? "compact" : "delete",
-                "retention.ms", "-1",
-                "delete.retention.ms", Long.toString(DELETE_RETENTION_MS),
-                "min.cleanable.dirty.ratio", "0",
-                "segment.bytes", pick(List.of("700", "1500", "100000")),
-                "segment.index.bytes", "4096",
-                "index.interval.bytes", pick(List.of("1", "200", "4096")));
+                "cleanup.policy",
+                compacted ? "compact" : "delete",
+                "retention.ms",
+                "-1",
+                "delete.retention.ms",
+                Long.toString(DELETE_RETENTION_MS),
+                "min.cleanable.dirty.ratio",
+                "0",
+                "segment.bytes",
+                pick(List.of("700", "1500", "100000")),
+                "segment.index.bytes",
+                "4096",
+                "index.interval.bytes",
+                pick(List.of("1", "200", "4096")));
         trace.add(new TreeMap<>(topic).toString());
         victim = replica(1, root, topic, shared);
         sound = replica(2, root, topic, shared);
@@ -143,7 +150,9 @@ final class DamageTrial implements AutoCloseable {
             elect(random.nextInt(3) == 0 ? sound : victim);
             write(4 + random.nextInt(12));
             commit();
-            List.of(victim, sound).stream().filter(any -> compacted && random.nextInt(3) == 0).forEach(this::compact);
+            List.of(victim, sound).stream()
+                    .filter(any -> compacted && random.nextInt(3) == 0)
+                    .forEach(this::compact);
         }
         if (random.nextInt(4) == 0) {
             deletedBelow = random.nextLong(judge.end() / 2);
@@ -238,7 +247,8 @@ final class DamageTrial implements AutoCloseable {
         for (long offset = log.logStartOffset(); offset < log.logEndOffset(); offset += 1 + random.nextInt(8)) {
             try {
                 log.read(offset, Audit.drawFetchSize(random), FetchIsolation.TXN_COMMITTED, true);
-                log.fetchOffsetByTimestamp(pick(judge.batches()).items().getFirst().timestamp());
+                log.fetchOffsetByTimestamp(
+                        pick(judge.batches()).items().getFirst().timestamp());
             } catch (KafkaStorageException e) {
                 trace.add("  " + e.getMessage());
             }
@@ -253,8 +263,11 @@ final class DamageTrial implements AutoCloseable {
             Audit.aroundDamage(log, judge, random);
         }
         for (DamagedRange range : ranges) {
-            RangeRepair.run(log, range, (offset, maxBytes) -> SteppedFetcher.inMemory(
-                    sound.log().read(offset, maxBytes, FetchIsolation.HIGH_WATERMARK, true).records));
+            RangeRepair.run(
+                    log,
+                    range,
+                    (offset, maxBytes) -> SteppedFetcher.inMemory(
+                            sound.log().read(offset, maxBytes, FetchIsolation.HIGH_WATERMARK, true).records));
         }
         victim.serveScanRequests();
         if (!log.damage().isSound()) {
@@ -272,7 +285,9 @@ final class DamageTrial implements AutoCloseable {
     private void write(Batch batch) {
         time.sleep(20);
         trace.add("  " + batch.first() + ".." + batch.last() + " " + batch.kind() + " of producer " + batch.producer());
-        assertThat(Producers.send(batch, leader.log(), epoch)).as("the acknowledged offset").isEqualTo(judge.end());
+        assertThat(Producers.send(batch, leader.log(), epoch))
+                .as("the acknowledged offset")
+                .isEqualTo(judge.end());
         judge.add(batch);
     }
 
@@ -303,7 +318,9 @@ final class DamageTrial implements AutoCloseable {
     }
 
     private void catchUp(Replica replica) {
-        assertThat(attempt(MAX_FETCHES, () -> fetch(replica))).as("%s catches up", replica).isTrue();
+        assertThat(attempt(MAX_FETCHES, () -> fetch(replica)))
+                .as("%s catches up", replica)
+                .isTrue();
     }
 
     /** Returns whether the replica has caught up. */
@@ -311,7 +328,9 @@ final class DamageTrial implements AutoCloseable {
         long end = replica.log().logEndOffset();
         boolean agrees = replica.equals(leader) || replica.fetch(leader, Audit.drawFetchSize(random));
         if (replica.equals(sound)) {
-            assertThat(sound.log().logEndOffset()).as("the sound replica deletes nothing").isGreaterThanOrEqualTo(end);
+            assertThat(sound.log().logEndOffset())
+                    .as("the sound replica deletes nothing")
+                    .isGreaterThanOrEqualTo(end);
         }
         return agrees && end == judge.end() && end == replica.log().logEndOffset();
     }
@@ -322,7 +341,8 @@ final class DamageTrial implements AutoCloseable {
 
     private void step(String name, Replica replica) {
         trace.add(name + ", " + replica + ": start " + replica.log().logStartOffset() + ", end "
-                + replica.log().logEndOffset() + ", segments " + replica.log().store().segments().baseOffsets());
+                + replica.log().logEndOffset() + ", segments "
+                + replica.log().store().segments().baseOffsets());
     }
 
     private <T> T pick(List<T> choices) {

@@ -1,24 +1,24 @@
 package io.regent.broker.replica.history;
 
-import com.google.common.collect.TreeMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.regent.broker.log.power.InMemory;
+import io.regent.broker.replica.history.DamageTrial.Outcome;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Utils;
-import io.regent.broker.replica.history.DamageTrial.Outcome;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One damaged file costs no record. {@code -Dseed} sets the first {@link DamageTrial}, and {@code -Dseeds} their number.
- * The test prints the outcomes for each kind of file.
+ * One damaged file costs no record. {@code -Dseed} sets the first {@link DamageTrial}, and {@code -Dseeds} their
+ * number. The test prints the outcomes for each kind of file.
  */
 @Tag("thorough")
 class DamagedFilesTest {
@@ -37,10 +37,12 @@ class DamagedFilesTest {
                 try (trial) {
                     Outcome outcome = trial.run();
                     for (String kind : List.of(trial.injury().kind(), "(all files)")) {
-                        outcomes.computeIfAbsent(kind, any -> TreeMultiset.create()).add(outcome);
+                        outcomes.computeIfAbsent(kind, any -> TreeMultiset.create())
+                                .add(outcome);
                     }
                 } catch (AssertionError | RuntimeException e) {
-                    failures.add(new AssertionError("Seed " + seed + " failed after these steps:\n" + trial.trace(), e));
+                    failures.add(
+                            new AssertionError("Seed " + seed + " failed after these steps:\n" + trial.trace(), e));
                     failures.getLast().printStackTrace(System.out);
                 } finally {
                     Utils.delete(dir.toFile());

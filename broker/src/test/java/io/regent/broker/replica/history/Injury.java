@@ -58,7 +58,8 @@ record Injury(Path file, Way way, int position, int bit) {
     private static List<Integer> batchPositions(Path segment) throws IOException {
         List<Integer> positions = new ArrayList<>();
         int position = 0;
-        for (RecordBatch batch : MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment))).batches()) {
+        for (RecordBatch batch : MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment)))
+                .batches()) {
             positions.add(position);
             position += batch.sizeInBytes();
         }

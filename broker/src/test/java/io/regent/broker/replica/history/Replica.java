@@ -1,12 +1,10 @@
 package io.regent.broker.replica.history;
 
-import io.regent.broker.log.LogInspection;
-import io.regent.metadata.RegistrationTag;
-import org.apache.kafka.common.Uuid;
 import static io.regent.broker.replica.control.TestBroker.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import io.regent.broker.log.LogInspection;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.cleaner.LogCleaner;
 import io.regent.broker.log.manager.FutureLog;
@@ -17,6 +15,7 @@ import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.broker.replica.fetcher.SteppedFetcher;
+import io.regent.metadata.RegistrationTag;
 import java.io.File;
 import java.io.IOException;
 import java.util.Collection;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrPartitionState;
 import org.apache.kafka.common.utils.Utils;
 
@@ -36,7 +36,7 @@ final class Replica implements AutoCloseable {
 
     private static final Uuid TOPIC_ID = new Uuid(0x1234_5678_9abc_def0L, 0x0fed_cba9_8765_4321L);
 
-final int id;
+    final int id;
     private final SharedParts shared;
     private final ManagedLogs logs;
     private PartitionContext context;
@@ -52,9 +52,9 @@ final int id;
 
     void start() {
         logs.start();
-logs.manager.setBrokerEpoch(() -> 1);
-logs.manager.getLog(PARTITION).ifPresent(log -> log.repairTopicId(TOPIC_ID));
-logs.manager.getOrCreate(PARTITION, Optional.of(TOPIC_ID), true);
+        logs.manager.setBrokerEpoch(() -> 1);
+        logs.manager.getLog(PARTITION).ifPresent(log -> log.repairTopicId(TOPIC_ID));
+        logs.manager.getOrCreate(PARTITION, Optional.of(TOPIC_ID), true);
         context = shared.contextOf(id, logs.manager, logs.time);
         partitions = new PartitionRegistry(context);
         log().updateHighWatermark(logs.manager.readHighWatermarks().getOrDefault(PARTITION, 0L));
@@ -111,7 +111,11 @@ logs.manager.getOrCreate(PARTITION, Optional.of(TOPIC_ID), true);
         LogCleaner cleaner = logs.manager.cleaner();
         cleaner.holds().setOtherReplicas(wanted -> Maps.transformValues(wanted, offset -> stored));
         cleaner.cleanDue();
-        if (log().damage().isSound()) { assertThat(cleaner.warnings(toString())).as("the cleaner's warnings").isEmpty(); }
+        if (log().damage().isSound()) {
+            assertThat(cleaner.warnings(toString()))
+                    .as("the cleaner's warnings")
+                    .isEmpty();
+        }
     }
 
     /** Runs the broker's periodic jobs: flushes, checkpoints, the deletion of segments and the expiry of producers. */
@@ -124,7 +128,7 @@ logs.manager.getOrCreate(PARTITION, Optional.of(TOPIC_ID), true);
 
     /** Does what the background scan does in a pass. */
     void scan() {
-log().verifyEpochs();
+        log().verifyEpochsOnce();
         log().damage().requestScan(0, Long.MAX_VALUE);
         serveScanRequests();
     }
@@ -132,7 +136,10 @@ log().verifyEpochs();
     void serveScanRequests() {
         for (int round = 0; round < 2; round++) {
             logs.scheduler.advance(0);
-            log().damage().takeScanRequest().ifPresent(request -> LogInspection.run(log(), request.firstOffset(), request.endOffset(), bytes -> {}));
+            log().damage()
+                    .takeScanRequest()
+                    .ifPresent(request ->
+                            LogInspection.run(log(), request.firstOffset(), request.endOffset(), bytes -> {}));
         }
     }
 
@@ -142,7 +149,10 @@ log().verifyEpochs();
     }
 
     boolean isOnline() {
-        return logs.manager.getLog(PARTITION).filter(log -> log.store().isReadable()).isPresent();
+        return logs.manager
+                .getLog(PARTITION)
+                .filter(log -> log.store().isReadable())
+                .isPresent();
     }
 
     void stop(boolean crashes) {

@@ -60,8 +60,6 @@ public final class LogLoader {
     private final LogConfig config;
 
     /** What the checkpoint files say. */
-    private final Checkpoints stored;
-
     private final Checkpoints origin;
 
     private final LogEnvironment environment;
@@ -141,15 +139,14 @@ public final class LogLoader {
     private LogLoader(
             LogListing listing,
             LogConfig config,
-            Checkpoints stored,
+            Checkpoints origin,
             List<EpochEntry> storedEpochs,
             LogEnvironment environment)
             throws IOException {
         this.dir = listing.dir();
         this.listing = listing;
         this.config = config;
-        this.stored = stored;
-        this.origin = stored;
+        this.origin = origin;
         this.environment = environment;
         this.topicPartition = LogDirNames.parse(dir);
         this.segments = new LogSegments(topicPartition);
@@ -185,7 +182,7 @@ public final class LogLoader {
         Optional<Uuid> storedId = MetadataFiles.readTopicId(listing);
         List<EpochEntry> storedEpochs = MetadataFiles.readEpochs(listing);
         LogLoader loader = new LogLoader(listing, config, known, storedEpochs, environment);
-missing.ifPresent(loader.damaged::add);
+        missing.ifPresent(loader.damaged::add);
         SegmentStore.LoadedLog loaded = LogEnvironment.readingFiles(loader::load);
         SegmentStore store = new SegmentStore(dir, config, loader.segments, environment, loaded);
         PartitionLog log = new PartitionLog(environment, store, loader.epochs, loader.producers, loaded, storedId);
@@ -202,7 +199,7 @@ missing.ifPresent(loader.damaged::add);
     }
 
     private SegmentStore.LoadedLog load() throws IOException {
-        
+
         listing = new InterruptedSwaps(dir, config, environment.time()).finishOrUndo(listing);
         for (File file : listing.endingIn(LogFileUtils.DELETED_FILE_SUFFIX)) {
             RollNote.parse(file).ifPresent(note -> notes.put(note.baseOffset(), note));
@@ -409,7 +406,7 @@ missing.ifPresent(loader.damaged::add);
     /** After a clean shutdown, the log ends at its recovery point, unless that checkpoint is missing. */
     private boolean trustEnd(LogSegment last, IndexEnds ends) throws IOException {
         trustedEnd = ends.nextOffsetOf(last).stream()
-                .filter(end -> end == stored.recoveryPoint() || stored.recoveryPoint() <= last.baseOffset())
+                .filter(end -> end == origin.recoveryPoint() || origin.recoveryPoint() <= last.baseOffset())
                 .findFirst();
         return trustedEnd.isPresent();
     }
@@ -428,7 +425,7 @@ missing.ifPresent(loader.damaged::add);
     private List<DamagedRange> flushedDamage(LogSegment segment, Optional<ResumePoint> from) throws IOException {
         var extent =
                 new SegmentWalk.Extent(segment.baseOffset(), nextBase(segment).orElse(Long.MAX_VALUE), segment.size());
-        return FlushedDamage.in(new OffsetLookup(segment, extent), from, stored.flushedTo());
+        return FlushedDamage.in(new OffsetLookup(segment, extent), from, origin.flushedTo());
     }
 
     /** Rebuilds a segment's indexes, and truncates it at the first corrupt batch that is no {@link FlushedDamage}. */
@@ -475,8 +472,8 @@ missing.ifPresent(loader.damaged::add);
                 config.indexInterval,
                 transactions,
                 epochs,
-                stored.flushedTo(),
-                nextBase(segment).orElse(stored.recoveryPoint()));
+                origin.flushedTo(),
+                nextBase(segment).orElse(origin.recoveryPoint()));
     }
 
     private boolean isActive(LogSegment segment) {
@@ -555,7 +552,7 @@ missing.ifPresent(loader.damaged::add);
             segment.log().truncateTo(segment.size() - result.truncatedBytes());
         }
         boolean mayHaveChanged = result.truncatedBytes() > 0
-                || (!stored.clean() && (isActive || result.nextOffset() >= stored.flushedTo()));
+                || (!origin.clean() && (isActive || result.nextOffset() >= origin.flushedTo()));
         if (mayHaveChanged
                 && segment.size() > 0
                 && (!recovery.foundTimestamps() || FileTimes.beginsInOldFormat(segment))) {
@@ -568,10 +565,7 @@ missing.ifPresent(loader.damaged::add);
     }
 
     private void discardAfterLostTail() throws IOException {
-        if (stored.clean()) {
-            return;
-        }
-        Optional<LogSegment> last = new LostTails(segments, config, stored, notes).firstFrom(firstUnflushed);
+        Optional<LogSegment> last = new LostTails(segments, config, origin, notes).firstFrom(firstUnflushed);
         if (last.isPresent()) {
             LOG.warn(
                     "Segment {} of {} has lost its last records, as after a power cut. Deleting the later segments;"

@@ -48,8 +48,7 @@ final class MissingSegments {
     }
 
     /** A later segment that may not have been flushed is left to {@link LostTails}. */
-private static boolean hadRecords(LogListing listing, long base, LogLoader.Checkpoints stored)
-            throws IOException {
+    private static boolean hadRecords(LogListing listing, long base, LogLoader.Checkpoints stored) throws IOException {
         NavigableSet<Long> others = listing.baseOffsets();
         Long end = others.higher(base);
         Long previous = others.lower(base);

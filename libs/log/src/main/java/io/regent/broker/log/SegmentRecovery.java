@@ -53,7 +53,7 @@ final class SegmentRecovery {
     private int position;
 
     private boolean hasGaps;
-private int keptOffsetBytes;
+    private int keptOffsetBytes;
     private int keptTimeBytes;
     private int indexedPosition;
     private long indexedTimestamp = RecordBatch.NO_TIMESTAMP;
@@ -196,7 +196,10 @@ private int keptOffsetBytes;
         return !skipped.isEmpty() && skipped.getFirst().position() == position;
     }
 
-    /** Rejects a batch behind a gap if it would exactly fill the offsets up to whatever follows it. Nothing follows the log's last unflushed batch, so that one is rejected if it makes the only gap, and by one bit. */
+    /**
+     * Rejects a batch behind a gap if it would exactly fill the offsets up to whatever follows it. Nothing follows the
+     * log's last unflushed batch, so that one is rejected if it makes the only gap, and by one bit.
+     */
     private void requireUnmoved(RecordBatch batch, ByteBuffer chunk, int index) throws IOException {
         long stored = chunk.getLong(index);
         if (stored == nextOffset) {
@@ -211,8 +214,9 @@ private int keptOffsetBytes;
             segment.log().readInto(offset, position + size);
             following = offset.getLong();
         }
-        boolean isUnconfirmed = following <= nextOffset && position + size == segment.size() && nextOffset >= flushedTo ;
-        boolean seemsFlipped = !hasGaps && batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && Long.bitCount(stored ^ nextOffset) == 1;
+        boolean isUnconfirmed = following <= nextOffset && position + size == segment.size() && nextOffset >= flushedTo;
+        boolean seemsFlipped =
+                !hasGaps && batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && Long.bitCount(stored ^ nextOffset) == 1;
         if (following == nextOffset + batch.nextOffset() - stored || (isUnconfirmed && seemsFlipped)) {
             throw new CorruptRecordException("Offset " + stored + " stands in the place of offset " + nextOffset);
         }
@@ -247,7 +251,8 @@ private int keptOffsetBytes;
         if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
             return;
         }
-        if (batch.partitionLeaderEpoch() > latestEpoch) {
+        // The epochs of flushed records are in the checkpoint, which a batch's unverified field must not overrule.
+        if (batch.partitionLeaderEpoch() > latestEpoch && nextOffset > flushedTo) {
             latestEpoch = batch.partitionLeaderEpoch();
             epochs.assign(latestEpoch, batch.baseOffset());
         }

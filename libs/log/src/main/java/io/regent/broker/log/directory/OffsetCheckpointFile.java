@@ -20,8 +20,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A file that keeps one offset per partition, in Kafka's format: version, count, then {@code topic partition offset}
- * lines. Any thread may call it; a write replaces the whole file atomically. It keeps no copy in memory. Each line has
- * a {@linkplain CheckedLines checksum}, and an invalid line affects only its own partition.
+ * lines. Any thread may call it; a write replaces the whole file atomically. It keeps no copy in memory. An invalid
+ * line affects only its own partition.
+ *
+ * <p>The two files whose offsets delete records have a {@linkplain CheckedLines checksum} in each line. The other two
+ * stay exactly as Kafka writes them, since operators' scripts read them.
  */
 public final class OffsetCheckpointFile {
     public static final String RECOVERY_POINT = "recovery-point-offset-checkpoint";
@@ -46,7 +49,8 @@ public final class OffsetCheckpointFile {
     OffsetCheckpointFile(File logDir, String name, DiskSpace space) throws IOException {
         this.space = space;
         this.path = new File(logDir, name);
-        this.file = new CheckpointFile<>(path, VERSION, LINES);
+        this.file = new CheckpointFile<>(
+                path, VERSION, name.equals(LOG_START) || name.equals(CLEANER) ? LINES : LINES.plain());
     }
 
     /** Reads a file without creating it. A missing file has no offsets. */

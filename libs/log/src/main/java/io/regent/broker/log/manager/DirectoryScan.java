@@ -141,6 +141,8 @@ final class DirectoryScan implements Runnable {
 
     private static boolean inspect(PartitionLog log, long firstOffset, long endOffset, LogInspection.Reading reading) {
         try {
+            // The batches are judged by the stored epochs.
+            log.verifyEpochsOnce();
             LogInspection.run(log, firstOffset, endOffset, reading);
             return true;
         } catch (Abandoned e) {

@@ -123,9 +123,7 @@ class LogManagerTest {
         assertThat(new CleanShutdownFileHandler(temp.resolve("a").toString()).read())
                 .as("as Kafka reads it")
                 .hasValue(-1);
-        assertThat(temp.resolve("a/recovery-point-offset-checkpoint"))
-                .content()
-                .isEqualToNormalizingWhitespace("0\n1\norders 0 2");
+        assertThat(temp.resolve("a/recovery-point-offset-checkpoint")).hasContent("0\n1\norders 0 2");
 
         PartitionLog found = start("a").getLog(ORDERS).orElseThrow();
 
@@ -428,9 +426,7 @@ class LogManagerTest {
         manager.truncateTo(Map.of(ORDERS, 1L, BILLS, 0L));
 
         assertThat(log.logEndOffset()).isEqualTo(1);
-        assertThat(temp.resolve("a/recovery-point-offset-checkpoint"))
-                .content()
-                .isEqualToNormalizingWhitespace("0\n1\norders 0 1");
+        assertThat(temp.resolve("a/recovery-point-offset-checkpoint")).hasContent("0\n1\norders 0 1");
         manager.truncateFullyAndStartAt(ORDERS, 40);
         assertThat(log.logStartOffset()).isEqualTo(40);
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.replica.history;
 
+import io.regent.broker.log.directory.OffsetCheckpointFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.FakeTime;
@@ -127,6 +128,10 @@ final class DamageTrial implements AutoCloseable {
         }
         catchUp(victim);
         catchUp(sound);
+        if (injury.kind().equals(OffsetCheckpointFile.LOG_START)) {
+            // A lost log start brings deleted records back, so the operator deletes them again.
+            leader.log().maybeIncrementLogStartOffset(deletedBelow, LogStartOffsetIncrementReason.ClientRecordDeletion);
+        }
         while (!judge.openAt(judge.end()).isEmpty()) {
             write(producers.marker(pick(judge.openAt(judge.end())), judge, epoch));
         }

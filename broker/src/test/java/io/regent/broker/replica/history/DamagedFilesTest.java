@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 class DamagedFilesTest {
     private static final long FIRST_SEED = Long.getLong("seed", 0);
-    private static final int SEEDS = Integer.getInteger("seeds", 400);
+    private static final int SEEDS = Integer.getInteger("seeds", 600);
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)

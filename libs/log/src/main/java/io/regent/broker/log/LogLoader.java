@@ -425,7 +425,9 @@ public final class LogLoader {
     private List<DamagedRange> flushedDamage(LogSegment segment, Optional<ResumePoint> from) throws IOException {
         var extent =
                 new SegmentWalk.Extent(segment.baseOffset(), nextBase(segment).orElse(Long.MAX_VALUE), segment.size());
-        return FlushedDamage.in(new OffsetLookup(segment, extent), from, origin.flushedTo());
+        // The cleaner flushes what it has written, whether or not the recovery point's checkpoint has followed.
+        boolean isCleaned = Math.max(extent.endOffset(), origin.logStartOffset() + 1) <= origin.cleanedTo().orElse(0) && !notes.containsKey(segment.baseOffset());
+        return FlushedDamage.in(new OffsetLookup(segment, extent), from, isCleaned ? extent.endOffset() : origin.flushedTo());
     }
 
     /** Rebuilds a segment's indexes, and truncates it at the first corrupt batch that is no {@link FlushedDamage}. */

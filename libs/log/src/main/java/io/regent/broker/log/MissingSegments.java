@@ -47,14 +47,14 @@ final class MissingSegments {
         return OptionalLong.of(missing.getFirst());
     }
 
-    /** A later segment that may not have been flushed is left to {@link LostTails}. */
+    
     private static boolean hadRecords(LogListing listing, long base, LogLoader.Checkpoints stored) throws IOException {
         NavigableSet<Long> others = listing.baseOffsets();
         Long end = others.higher(base);
         Long previous = others.lower(base);
         return end != null
                 && end > stored.logStartOffset()
-                && (end <= stored.flushedTo() || previous == null)
+                
                 && (previous == null || IndexEnds.of(listing.dir(), previous).lieBelow(base))
                 && CutEnd.find(
                                 (target, position) -> -1,

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.segment.EpochCheck;
 import io.regent.broker.log.files.ResumePoint;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.log.segment.IndexWriter;
@@ -252,7 +253,7 @@ final class SegmentRecovery {
             return;
         }
         // The epochs of flushed records are in the checkpoint, which a batch's unverified field must not overrule.
-        if (batch.partitionLeaderEpoch() > latestEpoch && nextOffset > flushedTo) {
+        if (batch.partitionLeaderEpoch() > latestEpoch && nextOffset > flushedTo && !EpochCheck.seemsFlipped(batch.partitionLeaderEpoch(), latestEpoch)) {
             latestEpoch = batch.partitionLeaderEpoch();
             epochs.assign(latestEpoch, batch.baseOffset());
         }

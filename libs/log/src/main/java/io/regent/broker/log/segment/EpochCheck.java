@@ -9,11 +9,13 @@ import java.util.function.LongFunction;
  * sound batches of one segment in their order. Used by one thread.
  *
  * <p>The batch is damaged if the next batch confirms the checkpoint's epoch, and the batch does not simply continue the
- * epoch before it. At the end of an epoch or a segment it is only doubtful, since a restore of ZooKeeper and a damaged
+ * epoch before it. At the end of an epoch or a segment it is usually only doubtful, since a restore of ZooKeeper and a damaged
  * checkpoint look the same there. Several such batches in a row have one of those causes.
  */
 public final class EpochCheck {
-    private record Seen(BatchHeader header, int expectedEpoch) {
+    private static final int UNLIKELY_JUMP = 1024;
+
+private record Seen(BatchHeader header, int expectedEpoch) {
         boolean agrees() {
             return header.leaderEpoch() == expectedEpoch;
         }
@@ -28,6 +30,12 @@ public final class EpochCheck {
     public EpochCheck(long segment, LongFunction<OptionalInt> epochAt) {
         this.segment = segment;
         this.epochAt = epochAt;
+    }
+
+    /** Whether an epoch is a known one with one high bit set, which hardly any series of elections explains. */
+    public static boolean seemsFlipped(int epoch, int known) {
+        int bit = epoch ^ known;
+        return known >= 0 && Integer.bitCount(bit) == 1 && (epoch & bit) != 0 && (bit < 0 || bit >= UNLIKELY_JUMP);
     }
 
     /** Takes the next batch, and returns the verdict on the one before it. */
@@ -60,7 +68,7 @@ public final class EpochCheck {
         boolean continuesEarlierEpoch = beforeLast.isEmpty()
                 ? 0 <= batch.leaderEpoch() && batch.leaderEpoch() < odd.expectedEpoch()
                 : hasEpoch(beforeLast, batch.leaderEpoch());
-        boolean isCertain = hasEpoch(next, odd.expectedEpoch()) && !continuesEarlierEpoch;
+        boolean isCertain = seemsFlipped(batch.leaderEpoch(), odd.expectedEpoch()) || (hasEpoch(next, odd.expectedEpoch()) && !continuesEarlierEpoch);
         return new DamagedRange(
                 isCertain ? DamagedRange.Kind.EPOCH : DamagedRange.Kind.DOUBTFUL_EPOCH,
                 segment,

@@ -1,12 +1,12 @@
 package io.regent.broker.replica.history;
 
-import io.regent.broker.log.directory.OffsetCheckpointFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.RangeRepair;
+import io.regent.broker.log.directory.OffsetCheckpointFile;
 import io.regent.broker.log.manager.ManagedLogs;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.replica.fetcher.SteppedFetcher;

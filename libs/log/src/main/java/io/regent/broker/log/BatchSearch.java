@@ -46,9 +46,8 @@ final class BatchSearch {
         announceIfOld(segment, segment.size());
         OffsetPosition entry = segment.offsetIndex().lookup(offset);
         announceIfOld(segment, entry.position);
-        Optional<BatchHeader> usual = new OffsetLookup(segment, store.extentOf(segment))
-                .byHeaders(entry, isWanted)
-                .filter(this::hasKnownEpoch);
+        Optional<BatchHeader> usual =
+                lookupOf(segment).byHeaders(entry, isWanted).filter(this::hasKnownEpoch);
         if (usual.isPresent() && damage.lostIn(segment).isEmpty()) {
             return usual;
         }
@@ -59,6 +58,12 @@ final class BatchSearch {
             damage.requestScan(segment.baseOffset(), segment.baseOffset() + 1);
         }
         return found;
+    }
+
+    /** A read error fails the log directory, unless the segment is known to be damaged. */
+    private OffsetLookup lookupOf(LogSegment segment) {
+        OffsetLookup lookup = new OffsetLookup(segment, store.extentOf(segment));
+        return damage.lostIn(segment).isEmpty() ? lookup : lookup.tolerant();
     }
 
     private void requireUndamaged(LogSegment segment, long offset) {
@@ -78,7 +83,7 @@ final class BatchSearch {
     private boolean hasKnownEpoch(BatchHeader batch) {
 
         return !batch.hasCurrentFormat()
-                || epochs.epochForOffset(batch.firstOffset()).orElse(batch.leaderEpoch()) == batch.leaderEpoch();
+                || epochs.epochForOffset(batch.lastOffset()).orElse(batch.leaderEpoch()) == batch.leaderEpoch();
     }
 
     /**
@@ -93,7 +98,7 @@ final class BatchSearch {
             Function<SegmentWalk.Sound, Optional<T>> function)
             throws IOException {
         long changes = store.changes();
-        OffsetLookup lookup = new OffsetLookup(segment, store.extentOf(segment));
+        OffsetLookup lookup = lookupOf(segment);
         Optional<BatchHeader> start =
                 lookup.byHeaders(segment.offsetIndex().lookup(offset), isWanted).filter(this::hasKnownEpoch);
         Pass pass = start.isPresent() && damage.lostIn(segment).isEmpty()
@@ -150,7 +155,7 @@ final class BatchSearch {
     /** Begins shortly before an offset. Known damage is not read again, since the disk may be unable to read it. */
     private Pass passTo(LogSegment segment, long offset) throws IOException {
         long changes = store.changes();
-        OffsetLookup lookup = new OffsetLookup(segment, store.extentOf(segment));
+        OffsetLookup lookup = new OffsetLookup(segment, store.extentOf(segment)).tolerant();
         SegmentWalk indexed = lookup.walkTo(offset);
         return new Pass(
                 changes,

@@ -222,7 +222,12 @@ public final class LogInspection {
                 .filter(range -> range.segment() == segment.extent.baseOffset())
                 .toList();
         while (verifier.hasNext() && (isWhole || verifier.nextOffset() < limit)) {
-            verifier.add(verifier.next());
+            SegmentWalk.Step step = verifier.next();
+            verifier.add(step);
+            if (step instanceof DamagedRange range) {
+                // The rest of a segment can take the slow pass a quarter of an hour.
+                damage.note(segment.segment, changes, range);
+            }
         }
         for (DamagedRange range : known) {
             // A lost end has no bytes that could prove sound, even if the indexes no longer show it.

@@ -426,8 +426,11 @@ public final class LogLoader {
         var extent =
                 new SegmentWalk.Extent(segment.baseOffset(), nextBase(segment).orElse(Long.MAX_VALUE), segment.size());
         // The cleaner flushes what it has written, whether or not the recovery point's checkpoint has followed.
-        boolean isCleaned = Math.max(extent.endOffset(), origin.logStartOffset() + 1) <= origin.cleanedTo().orElse(0) && !notes.containsKey(segment.baseOffset());
-        return FlushedDamage.in(new OffsetLookup(segment, extent), from, isCleaned ? extent.endOffset() : origin.flushedTo());
+        boolean isCleaned = Math.max(extent.endOffset(), origin.logStartOffset() + 1)
+                        <= origin.cleanedTo().orElse(0)
+                && !notes.containsKey(segment.baseOffset());
+        return FlushedDamage.in(
+                new OffsetLookup(segment, extent), from, isCleaned ? extent.endOffset() : origin.flushedTo());
     }
 
     /** Rebuilds a segment's indexes, and truncates it at the first corrupt batch that is no {@link FlushedDamage}. */

@@ -31,30 +31,29 @@ final class MissingSegments {
             if (listing.names().contains(log) || listing.names().contains(log + SegmentFiles.SWAP_SUFFIX)) {
                 continue;
             }
-            if (listing.names().contains(log + LogFileUtils.DELETED_FILE_SUFFIX)) {
+            // A finished compaction leaves a deleted segment of the same name, with its own index.
+            boolean isHalfDeleted = listing.names().contains(log + LogFileUtils.DELETED_FILE_SUFFIX)
+                    && !listing.names().contains(index.getName() + LogFileUtils.DELETED_FILE_SUFFIX);
+            if (isHalfDeleted || !listing.endingIn(SegmentFiles.SWAP_SUFFIX).isEmpty()) {
                 // The index goes first, or another crash would leave it without this explanation.
                 Files.deleteIfExists(index.toPath());
             } else {
                 SegmentFiles.baseOffset(index).ifPresent(missing::add);
             }
         }
-        if (missing.size() != 1
-                || !listing.endingIn(SegmentFiles.SWAP_SUFFIX).isEmpty()
-                || !hadRecords(listing, missing.getFirst(), stored)) {
+        if (missing.size() != 1 || !hadRecords(listing, missing.getFirst(), stored)) {
             return OptionalLong.empty();
         }
         Files.createFile(LogFileUtils.logFile(listing.dir(), missing.getFirst()).toPath());
         return OptionalLong.of(missing.getFirst());
     }
 
-    
     private static boolean hadRecords(LogListing listing, long base, LogLoader.Checkpoints stored) throws IOException {
         NavigableSet<Long> others = listing.baseOffsets();
         Long end = others.higher(base);
         Long previous = others.lower(base);
         return end != null
                 && end > stored.logStartOffset()
-                
                 && (previous == null || IndexEnds.of(listing.dir(), previous).lieBelow(base))
                 && CutEnd.find(
                                 (target, position) -> -1,

@@ -114,7 +114,11 @@ public final class RangeRepair {
     private boolean settleEpoch() throws IOException {
         RecordBatch own = site.batchAt(range.position()).orElseThrow(() -> new IOException("the batch has changed"));
         RecordBatch other = fetch(nextOffset, gapBytes).firstBatch();
-        require(other.baseOffset() == own.baseOffset() && other.lastOffset() == own.lastOffset() && (other.checksum() == own.checksum() || log.config().compact), "it has another batch");
+        require(
+                other.baseOffset() == own.baseOffset()
+                        && other.lastOffset() == own.lastOffset()
+                        && (other.checksum() == own.checksum() || log.config().compact),
+                "it has another batch");
         if (other.partitionLeaderEpoch() == own.partitionLeaderEpoch()) {
             log.damage().dismiss(range);
             return false;

@@ -1,8 +1,8 @@
 package io.regent.broker.log;
 
-import io.regent.broker.log.segment.EpochCheck;
 import io.regent.broker.log.files.ResumePoint;
 import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.EpochCheck;
 import io.regent.broker.log.segment.IndexWriter;
 import io.regent.broker.log.segment.SegmentChunks;
 import java.io.File;
@@ -227,7 +227,7 @@ final class SegmentRecovery {
     /** Checks the offset and the leader epoch, which the checksum does not cover. */
     private void requireContinuation(RecordBatch batch) {
         long first = batch.magic() < RecordBatch.MAGIC_VALUE_V2 ? batch.lastOffset() : batch.baseOffset();
-        if (position > 0 && first < nextOffset) {
+        if (first < nextOffset && (position > 0 || batch.magic() >= RecordBatch.MAGIC_VALUE_V2)) {
             throw new CorruptRecordException("Offset " + first + " follows offset " + (nextOffset - 1));
         }
         // If the disk has lost a truncation, the removed batches return from the start of a sector on. Elsewhere, and
@@ -253,7 +253,9 @@ final class SegmentRecovery {
             return;
         }
         // The epochs of flushed records are in the checkpoint, which a batch's unverified field must not overrule.
-        if (batch.partitionLeaderEpoch() > latestEpoch && nextOffset > flushedTo && !EpochCheck.seemsFlipped(batch.partitionLeaderEpoch(), latestEpoch)) {
+        if (batch.partitionLeaderEpoch() > latestEpoch
+                && nextOffset > flushedTo
+                && !EpochCheck.seemsFlipped(batch.partitionLeaderEpoch(), latestEpoch)) {
             latestEpoch = batch.partitionLeaderEpoch();
             epochs.assign(latestEpoch, batch.baseOffset());
         }

@@ -17,6 +17,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -167,20 +168,28 @@ final class LogCompaction {
     }
 
     /**
-     * Compares the transaction indexes with the records, and reads them. An abort may be indexed in any later segment,
-     * so this reads the whole log. Only a pass that meets a transaction needs it.
+     * Compares the transaction indexes with the records, and reads them. That continues behind the cleanable part until
+     * its transactions have ended. Only a pass that meets a transaction needs it.
      */
     private List<AbortedTxn> verifiedAborts() {
         long firstOffset = log.store().segments().firstSegmentBaseOffset().orElseThrow();
         long changes = log.store().changes();
-        LogInspection.run(log, firstOffset, log.logEndOffset(), bytes -> {
+        IntConsumer throttle = bytes -> {
             checkWanted.run();
             resources.throttle().accept(bytes);
-        });
+        };
+        AtomicLong verifiedTo = new AtomicLong();
+        LogInspection.run(
+                log,
+                firstOffset,
+                candidate.firstUncleanable(),
+                new LogInspection.Reading(false, false, throttle, verifiedTo::set));
         if (candidate.isOutdated() || !log.store().isUnchangedSince(changes)) {
             throw new OutdatedException();
         }
-        return log.abortedTransactions(firstOffset, candidate.firstUncleanable());
+        return log.abortedTransactions(firstOffset, candidate.firstUncleanable()).stream()
+                .filter(entry -> entry.lastOffset() < verifiedTo.get())
+                .toList();
     }
 
     private long bytesBelow(long offset) {

@@ -9,13 +9,13 @@ import java.util.function.LongFunction;
  * sound batches of one segment in their order. Used by one thread.
  *
  * <p>The batch is damaged if the next batch confirms the checkpoint's epoch, and the batch does not simply continue the
- * epoch before it. At the end of an epoch or a segment it is usually only doubtful, since a restore of ZooKeeper and a damaged
- * checkpoint look the same there. Several such batches in a row have one of those causes.
+ * epoch before it. At the end of an epoch or a segment it is usually only doubtful, since a restore of ZooKeeper and a
+ * damaged checkpoint look the same there. Several such batches in a row have one of those causes.
  */
 public final class EpochCheck {
     private static final int UNLIKELY_JUMP = 1024;
 
-private record Seen(BatchHeader header, int expectedEpoch) {
+    private record Seen(BatchHeader header, int expectedEpoch) {
         boolean agrees() {
             return header.leaderEpoch() == expectedEpoch;
         }
@@ -40,7 +40,7 @@ private record Seen(BatchHeader header, int expectedEpoch) {
 
     /** Takes the next batch, and returns the verdict on the one before it. */
     public Optional<DamagedRange> add(BatchHeader batch) {
-        OptionalInt expected = batch.hasCurrentFormat() ? epochAt.apply(batch.firstOffset()) : OptionalInt.empty();
+        OptionalInt expected = batch.hasCurrentFormat() ? epochAt.apply(batch.lastOffset()) : OptionalInt.empty();
         return advance(Optional.of(new Seen(batch, expected.orElse(batch.leaderEpoch()))));
     }
 
@@ -68,7 +68,8 @@ private record Seen(BatchHeader header, int expectedEpoch) {
         boolean continuesEarlierEpoch = beforeLast.isEmpty()
                 ? 0 <= batch.leaderEpoch() && batch.leaderEpoch() < odd.expectedEpoch()
                 : hasEpoch(beforeLast, batch.leaderEpoch());
-        boolean isCertain = seemsFlipped(batch.leaderEpoch(), odd.expectedEpoch()) || (hasEpoch(next, odd.expectedEpoch()) && !continuesEarlierEpoch);
+        boolean isCertain = seemsFlipped(batch.leaderEpoch(), odd.expectedEpoch())
+                || (hasEpoch(next, odd.expectedEpoch()) && !continuesEarlierEpoch);
         return new DamagedRange(
                 isCertain ? DamagedRange.Kind.EPOCH : DamagedRange.Kind.DOUBTFUL_EPOCH,
                 segment,

@@ -9,7 +9,11 @@ import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.OffsetPosition;
 
 /** Finds offsets in a segment, and takes its offset index only as a hint. Any thread may call it. */
-public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
+public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent, SegmentWalk.Source source) {
+    public OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
+        this(segment, extent, segment.log().channel()::read);
+    }
+
     /** Creates the lookup for one of a log's segments, none of which may change meanwhile. */
     public static OffsetLookup among(LogSegments segments, LogSegment segment) {
         long base = segment.baseOffset();
@@ -17,8 +21,9 @@ public record OffsetLookup(LogSegment segment, SegmentWalk.Extent extent) {
         return new OffsetLookup(segment, new SegmentWalk.Extent(base, end, segment.size()));
     }
 
-    public SegmentWalk.Source source() {
-        return segment.log().channel()::read;
+    /** Returns a lookup that takes unreadable pages for damage, instead of failing. */
+    public OffsetLookup tolerant() {
+        return new OffsetLookup(segment, extent, new TolerantSource(source));
     }
 
     /**

@@ -422,7 +422,7 @@ public final class RegentConfigs {
 
     private static void checkRanges(String name, Object value) {
         if (!(value instanceof List<?> ranges)
-                || !ranges.stream().allMatch(range -> range.toString().matches("[\\w.-]+-\\d+:\\d+-\\d+"))) {
+                || !ranges.stream().allMatch(range -> range.toString().matches("[\\w.-]+-\\d+:\\d+-(\\d+|end)"))) {
             throw new ConfigException(name, value, "must be a list of ranges such as orders-0:1470-1479");
         }
     }

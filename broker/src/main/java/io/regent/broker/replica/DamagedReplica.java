@@ -6,6 +6,7 @@ import io.regent.common.HealthFinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -28,14 +29,12 @@ public record DamagedReplica(int brokerId, TopicPartition partition, List<String
         offsets = List.copyOf(offsets);
     }
 
-    /** Returns the {@link #offsets} of a log. Doubtful transactions are named only if no range explains them. */
+    /** Returns the {@link #offsets} of a log. Doubtful transactions come last. */
     static List<String> offsetsOf(LogDamage damage) {
-        List<DamagedRange> ranges = damage.ranges();
-        return ranges.isEmpty()
-                ? damage.doubtfulTransactions().stream()
-                        .mapToObj(first -> first + "-end")
-                        .toList()
-                : ranges.stream().limit(MAX_NAMED).map(DamagedRange::offsets).toList();
+        return Stream.concat(
+                        damage.ranges().stream().limit(MAX_NAMED).map(DamagedRange::offsets),
+                        damage.doubtfulTransactions().stream().mapToObj(first -> first + "-end"))
+                .toList();
     }
 
     /** Returns the ranges with their partition, such as {@code orders-0:1470-1479}. */

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -37,6 +38,7 @@ final class RepairJob {
             List<DamagedRange> ranges,
             int leaderEpoch,
             List<Integer> sources,
+            boolean isOnlyReplica,
             List<DamagedRange> givenUp) {}
 
     private final Situation situation;
@@ -71,6 +73,14 @@ final class RepairJob {
         unavailable.clear();
         List<DamagedRange> hopeless = new ArrayList<>();
         for (DamagedRange range : situation.ranges()) {
+            if (isDeletedByOperator(range)) {
+                log.maybeIncrementLogStartOffset(range.endOffset(), LogStartOffsetIncrementReason.SegmentDeletion);
+                LOG.warn(
+                        "The oldest segment of {} is gone, and there is no other replica. The log now starts at offset {}",
+                        log.topicPartition(),
+                        range.endOffset());
+                continue;
+            }
             int refusals = repair(range, brokers);
             if (isDoubt(range)
                     && (rounds >= LASTING_ROUNDS || situation.sources().isEmpty())) {
@@ -81,6 +91,14 @@ final class RepairJob {
             }
         }
         hopeless.forEach(range -> cleaner.paused(log.topicPartition(), () -> discard(range, hopeless)));
+    }
+
+    /** Operators remove or empty the oldest file to free space. Without another replica, waiting would save nothing. */
+    private boolean isDeletedByOperator(DamagedRange range) {
+        return situation.isOnlyReplica()
+                && range.endPosition() == 0
+                && range.contains(log.logStartOffset())
+                && range.endOffset() <= log.highWatermark();
     }
 
     /** Returns how many sources have refused. */

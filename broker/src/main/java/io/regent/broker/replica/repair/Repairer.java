@@ -138,6 +138,7 @@ public final class Repairer implements AutoCloseable {
                 state.isr().stream()
                         .filter(broker -> broker != context.brokerId())
                         .toList(),
+                state.replicas().size() == 1,
                 log.damage().ranges().stream()
                         .filter(range -> givenUp.contains(log.topicPartition() + ":" + range.offsets()))
                         .toList());

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class RepairJobTest {
@@ -43,6 +45,8 @@ class RepairJobTest {
     private final ch.qos.logback.classic.Logger logger =
             (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(RepairJob.class);
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+
+    private boolean isOnlyReplica;
 
     @BeforeEach
     void open(@TempDir Path root) {
@@ -75,6 +79,7 @@ class RepairJobTest {
                 own.findDamage(),
                 5,
                 IntStream.range(0, sources.length).boxed().toList(),
+                isOnlyReplica,
                 givenUp);
         RepairJob job = new RepairJob(situation, broker.context.logs().cleaner(), Optional.empty());
         for (int i = 0; i < rounds; i++) {
@@ -106,9 +111,22 @@ class RepairJobTest {
         assertThat(LogFixture.values(own.log(), 0)).hasSize(22);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0, 20", "false, 0, 0", "true, 6, 0"})
+    void onlyASingleReplicaTakesAnEmptiedFirstSegmentForADeletion(boolean isOnly, long cutAt, long logStart)
+            throws IOException {
+        isOnlyReplica = isOnly;
+        own.cut(cutAt, 0);
+        own.restart();
+
+        run(1, List.of());
+
+        assertThat(own.log().logStartOffset()).isEqualTo(logStart);
+    }
+
     @Test
     void aDoubtThatNobodySettlesIsDroppedSilently() throws IOException {
-        own.flip(18, Records.LOG_OVERHEAD);
+        own.flip(18, Records.MAGIC_OFFSET - 1);
         assertThat(own.findDamage()).extracting(DamagedRange::kind).containsExactly(DamagedRange.Kind.DOUBTFUL_EPOCH);
         run(RepairJob.LASTING_ROUNDS, List.of(), DENYING, NOT_READY);
         assertThat(own.log().damage().rangesAndDoubts()).isEmpty();

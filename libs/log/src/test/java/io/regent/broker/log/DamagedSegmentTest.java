@@ -147,6 +147,30 @@ class DamagedSegmentTest {
     }
 
     @Test
+    void anUnflushedLastBatchWithAFlippedOffsetIsCut() throws IOException {
+        flipInBatch(29, 7, 32);
+        log = fixture.open(CONFIG, new Checkpoints(false, 0, 20));
+
+        assertThat(log.logEndOffset()).isEqualTo(29);
+    }
+
+    @Test
+    void aMissingSegmentIsNoticedAboveTheCheckpointedRecoveryPoint() throws IOException {
+        Files.delete(file(0, ".log"));
+        log = fixture.open(CONFIG, new Checkpoints(false, 0, 0));
+
+        assertThat(refusedOffsets()).hasSize(10);
+    }
+
+    @Test
+    void theLeftoversOfACompactionDoNotExplainAMissingSegment() throws IOException {
+        Files.createFile(file(0, ".log.deleted"));
+        Files.createFile(file(0, ".index.deleted"));
+
+        aMissingFirstSegmentDoesNotRaiseTheLogStart();
+    }
+
+    @Test
     void aSegmentThatEndsWithAnEarlierBatchIsNoGap() throws IOException {
         SegmentFiles.truncate(file(10, ".log").toFile(), 7 * BATCH_BYTES);
         log = fixture.open(CONFIG, CLEAN);

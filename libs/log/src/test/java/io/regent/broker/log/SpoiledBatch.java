@@ -49,7 +49,7 @@ public final class SpoiledBatch {
             case MAGIC -> batch.put(Records.MAGIC_OFFSET, (byte) 6);
             case RAISED_OFFSET -> batch.putLong(0, batch.getLong(0) + 2048);
             case LOWERED_OFFSET -> batch.putLong(0, batch.getLong(0) - 1);
-            case EPOCH -> batch.put(Records.LOG_OVERHEAD, (byte) 1);
+            case EPOCH -> batch.put(Records.MAGIC_OFFSET - 2, (byte) 1);
             case ZEROS -> batch.put(new byte[size]);
             case CUT -> {
                 Files.write(file, Arrays.copyOf(original, position));

@@ -384,6 +384,9 @@ public final class LogLoader {
         try {
             segment.sanityCheck(!listing.has(segment.timeIndexFile()));
             IndexEnds ends = IndexEnds.requireWritten(segment);
+            if (segment.size() == 0 && !ends.lieBelow(baseOffset)) {
+                damaged.add(baseOffset);
+            }
             if (baseOffset == baseOffsets.last() && !trustEnd(segment, ends)) {
                 LOG.warn(
                         "The end of {} disagrees with its indexes or its checkpoint; recovering that segment",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.LogLoader.Checkpoints;
 import io.regent.broker.log.power.InMemory;
+import io.regent.broker.log.segment.DamagedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -168,6 +169,15 @@ class DamagedSegmentTest {
         Files.createFile(file(0, ".index.deleted"));
 
         aMissingFirstSegmentDoesNotRaiseTheLogStart();
+    }
+
+    @Test
+    void aStartNoticesEmptiedSegmentsBeforeAnyRead() throws IOException {
+        Files.write(file(0, ".log"), new byte[0]);
+        Files.write(file(10, ".log"), new byte[0]);
+        log = fixture.open(CONFIG, CLEAN);
+
+        assertThat(log.damage().ranges()).extracting(DamagedRange::offsets).containsExactly("0-9", "10-19");
     }
 
     @Test

@@ -45,7 +45,7 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch,
         });
     }
 
-    /** Truncates the log so that it ends at {@code offset}. */
+    /** Truncates the log so that it ends at {@code offset}, or at the start of a gap before it. */
     public void truncateTo(long offset) {
         whileFollowing(log -> {
             if (offset < log.highWatermark()) {
@@ -56,7 +56,7 @@ public record FollowerLog(Partition partition, LogManager logs, int leaderEpoch,
                         offset,
                         log.highWatermark());
             }
-            logs.truncateTo(Map.of(topicPartition(), offset));
+            logs.truncateTo(Map.of(topicPartition(), log.truncationPointFor(offset)));
             return log;
         });
     }

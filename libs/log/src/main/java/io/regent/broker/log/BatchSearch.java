@@ -128,6 +128,25 @@ final class BatchSearch {
         return Optional.empty();
     }
 
+    /** Returns the start of the gap before the log's last batch if the offset lies in either, or else the offset. */
+    long startOfLastGap(long offset) throws IOException {
+        LogSegment segment = store.segments().floorSegment(offset).orElseThrow();
+        Pass pass = passTo(segment, offset);
+        long start = pass.walk.nextOffset();
+        for (var step = pass.next(); step.isPresent(); step = pass.next()) {
+            if (pass.walk.nextOffset() > offset) {
+                return step.get() instanceof SegmentWalk.Sound sound
+                                && sound.header().hasCurrentFormat()
+                                && sound.header().firstOffset() > start
+                                && sound.header().nextOffset() == store.endOffset()
+                        ? start
+                        : offset;
+            }
+            start = pass.walk.nextOffset();
+        }
+        return offset;
+    }
+
     /** Verifies from the first batch at or behind an offset, which compaction may have left in a later segment. */
     void verify(long offset, int bytes) throws IOException {
         Optional<LogSegment> segment = store.segments().floorSegment(offset);

@@ -583,6 +583,16 @@ public final class PartitionLog {
         }
     }
 
+    /**
+     * Returns where a follower must truncate so that it keeps nothing from this offset on. That is lower if it removes
+     * a last batch behind a gap: a damaged offset may have made the gap, whose records must then be fetched again.
+     */
+    public long truncationPointFor(long offset) {
+        return offset <= logStartOffset() || offset >= logEndOffset()
+                ? offset
+                : Math.max(logStartOffset(), store.onDisk("reading", () -> batches.startOfLastGap(offset)));
+    }
+
     /** Truncates the log so that it ends at {@code offset}. */
     public LogMaintenance.Truncated truncateTo(long offset) {
         LogMaintenance.Truncated truncated = offset < logEndOffset()

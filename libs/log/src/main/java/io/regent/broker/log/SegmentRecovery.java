@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class SegmentRecovery {
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int SECTOR_BYTES = 512;
+    private static final int UNLIKELY_GAP = 1024;
 
     /** A buffer on the heap would be cleared for each log, and each read into it would be copied once more. */
     private static final ThreadLocal<ByteBuffer> CHUNK =
@@ -199,7 +200,8 @@ final class SegmentRecovery {
 
     /**
      * Rejects a batch behind a gap if it would exactly fill the offsets up to whatever follows it. Nothing follows the
-     * log's last unflushed batch, so that one is rejected if it makes the only gap, and by one bit.
+     * log's last unflushed batch, so that one is rejected if it makes the only gap, and by one high bit. Compaction
+     * leaves smaller gaps of that form too often.
      */
     private void requireUnmoved(RecordBatch batch, ByteBuffer chunk, int index) throws IOException {
         long stored = chunk.getLong(index);
@@ -216,8 +218,10 @@ final class SegmentRecovery {
             following = offset.getLong();
         }
         boolean isUnconfirmed = following <= nextOffset && position + size == segment.size() && nextOffset >= flushedTo;
-        boolean seemsFlipped =
-                !hasGaps && batch.magic() >= RecordBatch.MAGIC_VALUE_V2 && Long.bitCount(stored ^ nextOffset) == 1;
+        boolean seemsFlipped = !hasGaps
+                && batch.magic() >= RecordBatch.MAGIC_VALUE_V2
+                && Long.bitCount(stored ^ nextOffset) == 1
+                && stored - nextOffset >= UNLIKELY_GAP;
         if (following == nextOffset + batch.nextOffset() - stored || (isUnconfirmed && seemsFlipped)) {
             throw new CorruptRecordException("Offset " + stored + " stands in the place of offset " + nextOffset);
         }

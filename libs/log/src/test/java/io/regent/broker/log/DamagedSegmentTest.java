@@ -149,7 +149,7 @@ class DamagedSegmentTest {
 
     @Test
     void anUnflushedLastBatchWithAFlippedOffsetIsCut() throws IOException {
-        flipInBatch(29, 7, 32);
+        flipInBatch(29, 6, 8);
         log = fixture.open(CONFIG, new Checkpoints(false, 0, 20));
 
         assertThat(log.logEndOffset()).isEqualTo(29);
@@ -178,6 +178,16 @@ class DamagedSegmentTest {
         log = fixture.open(CONFIG, CLEAN);
 
         assertThat(log.damage().ranges()).extracting(DamagedRange::offsets).containsExactly("0-9", "10-19");
+    }
+
+    @Test
+    void aSmallGapBeforeTheLastBatchStaysUntilAFollowerTruncatesIntoIt() throws IOException {
+        flipInBatch(29, 7, 32);
+        log = fixture.open(CONFIG, new Checkpoints(false, 0, 20));
+
+        assertThat(log.logEndOffset()).isEqualTo(62);
+        assertThat(log.truncationPointFor(30)).isEqualTo(29);
+        assertThat(log.truncationPointFor(25)).isEqualTo(25);
     }
 
     @Test

@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Does what follows from a change of a log's {@link LogDamage}: rolls a damaged active segment, derives again what
- * damage had hidden, stores the notes, and tells the listeners. It runs in the background, since readers find damage.
+ * damage had hidden, stores the notes, and notifies the listeners. It runs in the background, since readers find
+ * damage.
  */
 final class DamageUpkeep {
     private static final Logger LOG = LoggerFactory.getLogger(DamageUpkeep.class);

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * What is known to be damaged in one log. Any thread may call it. It does no I/O, and never takes the log's lock.
  *
- * <p>Whoever finds a damaged range notes it here. The range stays until it is repaired or given up, or until its bytes
- * leave the log. Meanwhile reads end before it, and fail within it. Each change is told to
- * {@link LogEnvironment#damageListeners} in the background.
+ * <p>Reads, recovery and the scan record damaged ranges here. A range stays until it is repaired or given up, or until
+ * its bytes leave the log. Meanwhile reads end before it, and fail within it. The
+ * {@link LogEnvironment#damageListeners} are notified of each change in the background.
  */
 public final class LogDamage {
     private static final Logger LOG = LoggerFactory.getLogger(LogDamage.class);
@@ -151,7 +151,7 @@ public final class LogDamage {
         forgetIf(entry -> !isHeld(entry) || entry.range().firstOffset() >= store.endOffset());
     }
 
-    /** Tells the listeners, since ranges below the log start no longer count. */
+    /** Notifies the listeners, since ranges below the log start no longer count. */
     void logStartRose() {
         if (!entries.isEmpty()) {
             changed.run();
@@ -200,7 +200,7 @@ public final class LogDamage {
         }
     }
 
-    /** As {@link #requestScan}, for a caller that tells the listeners itself. Returns whether the request is new. */
+    /** As {@link #requestScan}, for a caller that notifies the listeners itself. Returns whether the request is new. */
     synchronized boolean addScanRequest(long firstOffset, long endOffset) {
         Optional<ScanRequest> before = scanRequest;
         scanRequest = Optional.of(new ScanRequest(

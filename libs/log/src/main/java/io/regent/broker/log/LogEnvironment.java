@@ -41,7 +41,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
  * @param pendingWrites by log directory; see {@link #writesIn}
  * @param spaces by log directory; see {@link #spaceIn}
  * @param violationListener is told in the background when a log has violated an invariant
- * @param damageListeners are told in the background when a log's {@link LogDamage} has changed
+ * @param damageListeners are notified in the background when a log's {@link LogDamage} has changed
  */
 public record LogEnvironment(
         Time time,

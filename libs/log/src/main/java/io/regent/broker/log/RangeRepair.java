@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * that there was.
  *
  * <p>The gap's length is unknown if the file may have lost its end, or if the range begins below the log start, where
- * nobody can fetch. Then the batches must have a record for every offset, and the log must not be compacted.
+ * fetches are out of range. Then the batches must have a record for every offset, and the log must not be compacted.
  */
 public final class RangeRepair {
     private static final Logger LOG = LoggerFactory.getLogger(RangeRepair.class);

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks every batch of a segment, and rebuilds its indexes up to the first invalid batch that it was not told to skip.
+ * Checks every batch of a segment, and rebuilds its indexes up to the first invalid batch outside the skipped ranges.
  * The result is that of {@link LogSegment#recover}, which needs two system calls for each batch; this class reads large
  * chunks, and maps no index. Used once, by the thread that loads the log. It leaves the records as they are.
  */

@@ -283,8 +283,8 @@ public final class SegmentStore {
     }
 
     /**
-     * A counter that rises before and after each truncation, repair or replacement of segments. Whoever reads without
-     * the lock takes it first, and checks it before concluding that something is damaged.
+     * A counter that rises before and after each truncation, repair or replacement of segments. A reader without the
+     * lock takes it first, and checks it before concluding that something is damaged.
      */
     public long changes() {
         return truncations + rewrites.get();

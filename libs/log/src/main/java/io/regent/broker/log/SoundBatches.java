@@ -14,8 +14,8 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 /**
- * Reads the batches of one segment for whoever turns them into new state. It returns only verified batches, and notes
- * the damage that it meets. Used by one thread, without a lock.
+ * Reads the batches of one segment for the cleaner, a coordinator or a move between disks. It returns only verified
+ * batches, and notes the damage that it meets. Used by one thread, without a lock.
  */
 public final class SoundBatches {
     private final PartitionLog log;

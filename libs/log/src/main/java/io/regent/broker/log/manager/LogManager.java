@@ -120,8 +120,8 @@ public final class LogManager implements AutoCloseable {
     }
 
     /**
-     * Adds a listener that is told in the background when the damage of a partition's log or copy has changed. It must
-     * not block. One that is added after {@link #startup} has to look at all logs once.
+     * Adds a listener that is notified in the background when the damage of a partition's log or copy has changed. It
+     * must not block. One that is added after {@link #startup} has to look at all logs once.
      */
     public void addDamageListener(Consumer<TopicPartition> listener) {
         environment.damageListeners().add(listener);

@@ -24,11 +24,13 @@ import org.slf4j.event.Level;
 final class RepairJob {
     private static final Logger LOG = LoggerFactory.getLogger(RepairJob.class);
 
-    /** After this many rounds, which take about three seconds, passing obstacles are logged, and doubts are dropped. */
+    /**
+     * After this many rounds, which take about three seconds, transient failures are logged, and doubts are dropped.
+     */
     static final int LASTING_ROUNDS = 6;
 
     /**
-     * All that gives a reason to try again at once when it changes.
+     * The inputs of a repair. A change of any of them starts a new attempt at once.
      *
      * @param sources the other members of the ISR
      * @param givenUp the ranges that the operator has named

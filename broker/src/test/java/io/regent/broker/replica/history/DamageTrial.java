@@ -268,14 +268,19 @@ final class DamageTrial implements AutoCloseable {
             Audit.aroundDamage(log, judge, random);
         }
         for (DamagedRange range : ranges) {
-            RangeRepair.run(
-                    log,
-                    range,
-                    (offset, maxBytes) -> SteppedFetcher.inMemory(
-                            sound.log().read(offset, maxBytes, FetchIsolation.HIGH_WATERMARK, true).records));
+            try {
+                RangeRepair.attempt(
+                        log,
+                        range,
+                        (offset, maxBytes) -> SteppedFetcher.inMemory(
+                                sound.log().read(offset, maxBytes, FetchIsolation.HIGH_WATERMARK, true).records));
+            } catch (IOException | KafkaException e) {
+                trace.add("  " + e);
+            }
         }
         victim.serveScanRequests();
         if (!log.damage().isSound()) {
+            assertThat(compacted).as("only compaction can prevent a repair").isTrue();
             return Outcome.REPORTED;
         }
         return !ranges.isEmpty() ? Outcome.REPAIRED : wasCut ? Outcome.FETCHED_AGAIN : Outcome.HARMLESS;

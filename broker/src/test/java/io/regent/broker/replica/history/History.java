@@ -245,6 +245,9 @@ final class History implements AutoCloseable {
 
     private void catchUp(Replica replica) {
         until("the replica catches up", () -> fetch(replica));
+        assertThat(replicas)
+                .as("no false alarm of damage")
+                .allMatch(each -> each.log().damage().isSound());
         assertThat(replica.log().logStartOffset())
                 .as("the log start")
                 .isBetween(leader.log().logStartOffset(), deletedBelow);

@@ -111,11 +111,7 @@ final class Replica implements AutoCloseable {
         LogCleaner cleaner = logs.manager.cleaner();
         cleaner.holds().setOtherReplicas(wanted -> Maps.transformValues(wanted, offset -> stored));
         cleaner.cleanDue();
-        if (log().damage().isSound()) {
-            assertThat(cleaner.warnings(toString()))
-                    .as("the cleaner's warnings")
-                    .isEmpty();
-        }
+        assertThat(cleaner.warnings(toString())).as("the cleaner's warnings").isEmpty();
     }
 
     /** Runs the broker's periodic jobs: flushes, checkpoints, the deletion of segments and the expiry of producers. */

@@ -60,7 +60,7 @@ final class DamageUpkeep {
             stored = notes;
         }
         notes.doubtfulTransactions().ifPresent(from -> {
-            if (damage.ranges().stream().noneMatch(range -> range.losesRecords() && range.endOffset() > from)) {
+            if (!damage.hasLostRecordsFrom(from)) {
                 damage.addScanRequest(from, Long.MAX_VALUE);
             }
         });

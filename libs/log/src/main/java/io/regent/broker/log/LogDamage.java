@@ -72,6 +72,11 @@ public final class LogDamage {
                 .toList();
     }
 
+    /** Whether any records from this offset on are known to be lost. */
+    boolean hasLostRecordsFrom(long offset) {
+        return ranges().stream().anyMatch(range -> range.losesRecords() && range.endOffset() > offset);
+    }
+
     /** The ranges of a segment whose records are lost, also below the log start, in their order. */
     public List<DamagedRange> lostIn(LogSegment segment) {
         return entries.isEmpty()

@@ -144,7 +144,7 @@ public final class LogInspection {
             if (!hasLeftWrongAborts
                     && store.isUnchangedSince(changes)
                     && damage.doubtfulTransactions().equals(OptionalLong.of(from))
-                    && damage.ranges().stream().noneMatch(range -> range.losesRecords() && range.endOffset() > from)) {
+                    && !damage.hasLostRecordsFrom(from)) {
                 damage.trustTransactions();
             }
         }

@@ -229,7 +229,7 @@ public final class LogMaintenance {
             return;
         }
         long from = producers.skipped().getFirst().firstOffset();
-        if (damage.ranges().stream().noneMatch(range -> range.losesRecords() && range.endOffset() > from)) {
+        if (!damage.hasLostRecordsFrom(from)) {
             // A state that is exactly at the log end would not be reloaded.
             producers.setEndOffset(store.endOffset() + 1);
             rebuildProducers(store.endOffset());

@@ -9,13 +9,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Crc32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Overwrites a damaged range with the same batches of another replica. One thread at a time may repair a log.
@@ -28,7 +25,6 @@ import org.slf4j.LoggerFactory;
  * fetches are out of range. Then the batches must have a record for every offset, and the log must not be compacted.
  */
 public final class RangeRepair {
-    private static final Logger LOG = LoggerFactory.getLogger(RangeRepair.class);
 
     /** The size of a fetch, and so of a write for which appends wait. */
     private static final int PIECE_BYTES = 1 << 20;
@@ -78,17 +74,6 @@ public final class RangeRepair {
         this.nextOffset = Math.max(range.firstOffset(), log.logStartOffset());
         this.isUncompacted =
                 log.config().delete && !log.config().compact && log.tombstones().removedBelow() <= range.firstOffset();
-    }
-
-    /** As {@link #attempt}, but only returns whether the range is settled. */
-    public static boolean run(PartitionLog log, DamagedRange range, Source source) {
-        try {
-            attempt(log, range, source);
-            return true;
-        } catch (IOException | KafkaException e) {
-            LOG.debug("Cannot repair {} of {}", range, log.topicPartition(), e);
-            return false;
-        }
     }
 
     /**

@@ -29,8 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks every batch of a segment, and rebuilds its indexes up to the first invalid batch outside the skipped ranges.
- * The result is that of {@link LogSegment#recover}, which needs two system calls for each batch; this class reads large
- * chunks, and maps no index. Used once, by the thread that loads the log. It leaves the records as they are.
+ * For a sound segment, the result is that of {@link LogSegment#recover}, which needs two system calls for each batch;
+ * this class reads large chunks, and maps no index. Used once, by the thread that loads the log. It leaves the records
+ * as they are.
  */
 final class SegmentRecovery {
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -169,7 +170,7 @@ final class SegmentRecovery {
     }
 
     private void replayFile(IndexWriter offsets, IndexWriter times) throws IOException {
-        SegmentChunks chunks = new SegmentChunks(CHUNK.get(), bytes -> {});
+        SegmentChunks chunks = new SegmentChunks(CHUNK.get());
         while (position < segment.size()) {
             if (isAtDamage()) {
                 nextOffset = skipped.getFirst().endOffset();

@@ -7,6 +7,8 @@
  *   <li>Appends: {@code LogAppender}, {@code FollowerAppend}, {@code DuplicateSearch}.
  *   <li>Reads: {@code LogReader}, {@code LogSlice}, {@code LogScan}, {@code SoundBatches}, {@code TimestampSearch},
  *       {@code TailCache}, {@code SegmentTail}, {@code RecentAppends}, {@code TruncationPoints}.
+ *   <li>Damage: {@code BatchSearch} and {@code LogInspection} find it, {@code LogDamage} records it, and
+ *       {@code RangeRepair} or {@code RangeDiscard} removes it.
  *   <li>Producers: {@code LogProducers}, {@code UnstableTransactions}, {@code SnapshotFiles}, and the classes whose
  *       names begin with {@code Producer}.
  *   <li>Rolls, truncation and deletion: {@code LogMaintenance}, {@code SegmentFiles}, {@code LogRetention},

@@ -127,7 +127,7 @@ public final class LogManager implements AutoCloseable {
         environment.damageListeners().add(listener);
     }
 
-    /** A number that rises whenever the damage listeners are told, for callers that poll. */
+    /** A number that rises whenever the damage listeners are notified, for callers that poll. */
     public long damageChanges() {
         return damageChanges.get();
     }

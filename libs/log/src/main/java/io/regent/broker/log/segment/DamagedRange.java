@@ -1,8 +1,9 @@
 package io.regent.broker.log.segment;
 
 /**
- * The part of a segment between two sound batches that does not hold what was written. Both ends are exclusive. A range
- * at the end of its segment may have been longer, or may have no bytes left, since the file may have lost its end.
+ * The part of a segment between two sound batches that does not hold what was written. The end position and the end
+ * offset are exclusive. A range at the end of its segment may have been longer, or may have no bytes left, since the
+ * file may have lost its end.
  *
  * @param segment the base offset of the segment
  * @param firstOffset the offset after the last sound batch before the range
@@ -14,7 +15,7 @@ public record DamagedRange(
         Kind kind, long segment, int position, int endPosition, long firstOffset, long endOffset, String reason)
         implements SegmentWalk.Step {
     public enum Kind {
-        /** The records or their offsets are lost. Nobody may read the range. */
+        /** The records or their offsets are lost. Reads of the range fail. */
         RECORDS,
         /** One batch has sound records, but a wrong leader epoch. Only followers must not read it. */
         EPOCH,

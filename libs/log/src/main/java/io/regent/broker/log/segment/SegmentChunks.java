@@ -2,7 +2,6 @@ package io.regent.broker.log.segment;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.IntConsumer;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -12,16 +11,15 @@ import org.apache.kafka.common.record.MemoryRecords;
  * one thread. What it returns is valid until the next read.
  */
 public final class SegmentChunks {
-    private final IntConsumer throttle;
+
     private ByteBuffer buffer;
 
-    /** @param throttle called with the bytes of each read; may block */
-    public SegmentChunks(int usualSize, IntConsumer throttle) {
-        this(ByteBuffer.allocate(usualSize), throttle);
+    public SegmentChunks(int usualSize) {
+        this(ByteBuffer.allocate(usualSize));
     }
 
-    public SegmentChunks(ByteBuffer buffer, IntConsumer throttle) {
-        this.throttle = throttle;
+    public SegmentChunks(ByteBuffer buffer) {
+
         this.buffer = buffer;
     }
 
@@ -59,7 +57,7 @@ public final class SegmentChunks {
         // Read no further than the records, because a preallocated file continues with zeros.
         buffer.clear().limit(Math.min(buffer.capacity(), file.sizeInBytes() - position));
         file.readInto(buffer, position);
-        throttle.accept(buffer.limit());
+
         return MemoryRecords.readableRecords(buffer);
     }
 }

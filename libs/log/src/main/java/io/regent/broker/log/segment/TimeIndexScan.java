@@ -34,7 +34,7 @@ public final class TimeIndexScan {
 
     /** Continues up to a position at which a batch ends. */
     public void readTo(int end) throws IOException {
-        SegmentChunks chunks = new SegmentChunks(Math.min(end - position, CHUNK_BYTES), bytes -> {});
+        SegmentChunks chunks = new SegmentChunks(Math.min(end - position, CHUNK_BYTES));
         while (position < end) {
             for (RecordBatch batch : chunks.read(segment.log(), position).batches()) {
                 if (position < end) {

@@ -35,7 +35,6 @@ class DamagedLogTest {
     private static final TopicPartition BILLS = new TopicPartition("bills", 0);
     private static final Uuid ID = Uuid.randomUuid();
 
-    /** The position of the length field in a batch. */
     @TempDir
     Path temp;
 

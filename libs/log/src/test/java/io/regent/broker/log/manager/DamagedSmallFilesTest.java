@@ -85,7 +85,7 @@ class DamagedSmallFilesTest {
                 "orders-0/resume-point",
                 "orders-0/00000000000000000006.snapshot"
             })
-    void noDamageCostsARecordOrRaisesAnOffset(String name) throws IOException {
+    void noDamageCostsARecord(String name) throws IOException {
         Map<Path, byte[]> sound = files();
         Path file = root.resolve("a").resolve(name);
         for (Optional<byte[]> damaged : damagesOf(sound.get(file))) {

@@ -253,7 +253,8 @@ class HandoverCostsIT {
 
                 print("3,000 leaders, partitions that stay, during the stop", staying.take());
                 Tally moved = moving.take();
-                print("3,000 leaders, partitions that move", moved);
+                // These waits include the backlog that the writer builds up before the stop, on 3,000 new logs.
+                print("3,000 leaders, partitions that move, before and during the stop", moved);
                 assertThat(moved.lost()).isZero();
             }
         }

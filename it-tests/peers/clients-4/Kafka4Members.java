@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -31,6 +32,13 @@ import org.apache.kafka.streams.processor.api.Record;
 
 /** The Java program of {@code MemberHost}. It runs from its source, because the tests are compiled with Kafka 3.9. */
 public final class Kafka4Members implements ConsumerRebalanceListener {
+    private static final Duration POLL = Duration.ofMillis(30);
+
+    /**
+     * The pause after an empty poll. While brokers are away, a poll of the consumer protocol keeps two threads busy.
+     */
+    private static final Duration IDLE_PAUSE = Duration.ofMillis(120);
+
     private final String group;
     private final String name;
     private final String topic;
@@ -94,8 +102,12 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
             }
             while (!stop.isDone()) {
                 ConsumerRecords<String, String> records =
-                        pollOrRecover(consumer, Duration.ofMillis(300), () -> rewindToCommitted(consumer));
-                if (records.isEmpty() || settings.get("enable.auto.commit").equals("true")) {
+                        pollOrRecover(consumer, POLL, () -> rewindToCommitted(consumer));
+                if (records.isEmpty()) {
+                    LockSupport.parkNanos(IDLE_PAUSE.toNanos());
+                    continue;
+                }
+                if (settings.get("enable.auto.commit").equals("true")) {
                     continue;
                 }
                 if (producer == null) {

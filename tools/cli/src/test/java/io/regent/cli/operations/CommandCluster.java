@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 
 /** ZooKeeper and brokers in the test's JVM, and commands against them. Commands may run on several threads. */
 public final class CommandCluster implements AutoCloseable {
@@ -144,9 +145,12 @@ public final class CommandCluster implements AutoCloseable {
     public void createTopic(String name, Map<String, String> config, List<List<Integer>> replicas) throws Exception {
         Map<Integer, List<Integer>> assignment =
                 IntStream.range(0, replicas.size()).boxed().collect(Collectors.toMap(number -> number, replicas::get));
-        admin.createTopics(List.of(new NewTopic(name, assignment).configs(config)))
-                .all()
-                .get();
+        List<NewTopic> topic = List.of(new NewTopic(name, assignment).configs(config));
+        // The controller learns of a released or returned broker by a watch, a moment after the test does.
+        await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(e -> e.getCause() instanceof InvalidReplicaAssignmentException)
+                .untilAsserted(() -> admin.createTopics(topic).all().get());
         await().atMost(TIMEOUT)
                 .until(() -> operated.image()
                         .state(new PartitionId(name, replicas.size() - 1))

@@ -2,13 +2,16 @@ package io.regent.it.distribution;
 
 import io.regent.admin.common.Home;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.local.node.BrokerJvm;
 import io.regent.local.node.RegentJvm;
+import io.regent.testing.ChildJvm;
 import io.regent.testing.InvariantCheck;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The tarball that the build has made, unpacked, on a system that has only a Java runtime and a few POSIX tools. */
@@ -57,9 +60,13 @@ record UnpackedPackage(Path home, Path tools) {
         builder.environment()
                 .put(
                         "REGENT_JVM_OPTS",
-                        "-Dregent.no.warm.up=true -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=256m"
-                                + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote "
-                                + String.join(" ", InvariantCheck.JVM_OPTIONS));
+                        Stream.of(
+                                        List.of("-Dregent.no.warm.up=true"),
+                                        BrokerJvm.QUICK_COMPILER_ONLY,
+                                        ChildJvm.LOW_COST,
+                                        InvariantCheck.JVM_OPTIONS)
+                                .flatMap(List::stream)
+                                .collect(Collectors.joining(" ")));
         return builder;
     }
 

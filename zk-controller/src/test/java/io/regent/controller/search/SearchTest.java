@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the search. {@code bin/search} sets the system properties that choose other bounds and setups. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("model")
 class SearchTest {
 
     private static final int FAULTS = Integer.getInteger("search.faults", 2);

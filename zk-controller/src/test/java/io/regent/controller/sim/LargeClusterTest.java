@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters that are large enough for a ring of witnesses. {@code -Dsim.seeds=N} runs more random histories. */
 @Tag("thorough")
+@Tag("model")
 class LargeClusterTest {
 
     private static final long TIMEOUT_MS = SimWorld.Large.SILENCE_MS;

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@code -Dsim.seeds=N -Dsim.seed=S} runs N seeds from seed S on, and {@code -Dsim.happenings=H} sets the number of
  * random events in each.
  */
+@Tag("model")
 class SimulationTest {
 
     /** Not a logger of the controller's, which are off during the test. */

@@ -64,6 +64,7 @@ class LayersTest {
                         "io.regent.broker.network.memory",
                         "io.regent.broker.network.decode",
                         "io.regent.broker.network.login",
+                        "io.regent.broker.network.usage",
                         "io.regent.broker.network",
                         "io.regent.broker.quota",
                         "io.regent.broker.api.routing",

@@ -5,6 +5,7 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.controller.link.transport.HandoverTags;
 import io.regent.controller.link.transport.StandbyTag;
+import io.regent.common.RegentVersion;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -47,6 +48,7 @@ final class ApiVersionsHandler implements RequestHandler {
             features.describeIn(response.data(), body.version());
             if (HealthReport.isWantedBy(body)) {
                 health.get().addTo(response.data(), request.access());
+                VersionTag.addTo(response.data(), RegentVersion.current());
             } else if (TimeOfDayTag.isWantedBy(body)) {
                 TimeOfDayTag.addTo(response.data(), System.currentTimeMillis());
             } else if (StandbyTag.isWantedBy(body.data()) && isStandbyBehind.getAsBoolean()) {

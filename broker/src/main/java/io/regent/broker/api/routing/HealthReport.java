@@ -174,6 +174,11 @@ public record HealthReport(
         HealthTags.write(stalled ? visible(topic -> false, false) : visibleTo(access.unaudited()), response);
     }
 
+    /** Whether the response has a report, which shows that it comes from Regent. */
+    public static boolean isIn(ApiVersionsResponseData response) {
+        return HealthTags.areIn(response);
+    }
+
     public static HealthReport in(ApiVersionsResponseData response) {
         return HealthTags.read(response);
     }

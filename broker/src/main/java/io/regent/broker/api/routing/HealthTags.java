@@ -1,16 +1,16 @@
 package io.regent.broker.api.routing;
 
+import static io.regent.broker.api.routing.TaggedFields.strings;
+import static io.regent.broker.api.routing.TaggedFields.structs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
 import io.regent.common.Printable;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.types.ArrayOf;
@@ -79,7 +79,7 @@ final class HealthTags {
                         asLines(report.stalled() ? TAG_OF_STALL : TAG_OF_PARTITIONS, report.obstacles()),
                         asLines(TAG_OF_PROBLEMS, report.problems()),
                         asLines(TAG_OF_WARNINGS, report.warnings()),
-                        asField(TAG_OF_VALUES, values)));
+                        TaggedFields.of(TAG_OF_VALUES, values)));
         report.controllerObstacles()
                 .ifPresent(codes -> response.unknownTaggedFields()
                         .add(new RawTaggedField(
@@ -89,14 +89,8 @@ final class HealthTags {
                 .ifPresent(url ->
                         response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_PAGE, url.getBytes(UTF_8))));
         if (!report.damaged().isEmpty()) {
-            response.unknownTaggedFields().add(asField(TAG_OF_DAMAGE, encodeDamage(report.damaged())));
+            response.unknownTaggedFields().add(TaggedFields.of(TAG_OF_DAMAGE, encodeDamage(report.damaged())));
         }
-    }
-
-    private static RawTaggedField asField(int tag, Struct values) {
-        ByteBuffer bytes = ByteBuffer.allocate(values.sizeOf());
-        values.writeTo(bytes);
-        return new RawTaggedField(tag, bytes.array());
     }
 
     private static Struct encodeDamage(List<DamagedReplica> damaged) {
@@ -112,7 +106,7 @@ final class HealthTags {
     }
 
     private static List<DamagedReplica> readDamage(ApiVersionsResponseData response) {
-        return field(response, TAG_OF_DAMAGE).stream()
+        return TaggedFields.find(response, TAG_OF_DAMAGE).stream()
                 .flatMap(bytes -> structs(DAMAGE.read(ByteBuffer.wrap(bytes)), "replicas"))
                 .map(each -> new DamagedReplica(
                         each.getInt("broker"),
@@ -122,15 +116,20 @@ final class HealthTags {
                 .toList();
     }
 
+    static boolean areIn(ApiVersionsResponseData response) {
+        return response.unknownTaggedFields().stream()
+                .anyMatch(field -> field.tag() >= TAG_OF_STALL && field.tag() <= TAG_OF_VALUES);
+    }
+
     static HealthReport read(ApiVersionsResponseData response) {
         return readFindings(response)
                 .withDamaged(readDamage(response))
-                .withPage(field(response, TAG_OF_PAGE).map(url -> new String(url, UTF_8)));
+                .withPage(TaggedFields.find(response, TAG_OF_PAGE).map(url -> new String(url, UTF_8)));
     }
 
     private static HealthReport readFindings(ApiVersionsResponseData response) {
         boolean stalled = !ofLines(response, TAG_OF_STALL).isEmpty();
-        Optional<byte[]> bytes = field(response, TAG_OF_VALUES);
+        Optional<byte[]> bytes = TaggedFields.find(response, TAG_OF_VALUES);
         if (bytes.isEmpty()) {
             return new HealthReport(stalled, ofLines(response, stalled ? TAG_OF_STALL : TAG_OF_PARTITIONS))
                     .with(ofLines(response, TAG_OF_PROBLEMS), ofLines(response, TAG_OF_WARNINGS));
@@ -142,7 +141,7 @@ final class HealthTags {
         return new HealthReport(stalled, decode(values, "obstacles"))
                 .with(decode(values, "problems"), decode(values, "warnings"))
                 .withSpace(new ReplicaSpace(values.getBoolean("all_short"), replicas))
-                .withControllerObstacles(field(response, TAG_OF_CONTROLLER_OBSTACLES)
+                .withControllerObstacles(TaggedFields.find(response, TAG_OF_CONTROLLER_OBSTACLES)
                         .map(codes -> new String(codes, UTF_8).lines().toList()));
     }
 
@@ -167,32 +166,15 @@ final class HealthTags {
                 .toList();
     }
 
-    private static Stream<Struct> structs(Struct parent, String name) {
-        return Arrays.stream(parent.getArray(name)).map(Struct.class::cast);
-    }
-
-    private static List<String> strings(Struct parent, String name) {
-        return Arrays.stream(parent.getArray(name))
-                .map(text -> Printable.of((String) text))
-                .toList();
-    }
-
     private static RawTaggedField asLines(int tag, List<HealthFinding> findings) {
         return new RawTaggedField(
                 tag, String.join("\n", HealthFinding.sentences(findings)).getBytes(UTF_8));
     }
 
     private static List<HealthFinding> ofLines(ApiVersionsResponseData response, int tag) {
-        return field(response, tag).stream()
+        return TaggedFields.find(response, tag).stream()
                 .flatMap(bytes -> new String(bytes, UTF_8).lines())
                 .map(line -> HealthFinding.UNCLASSIFIED.of(Printable.of(line)))
                 .toList();
-    }
-
-    private static Optional<byte[]> field(ApiVersionsResponseData response, int tag) {
-        return response.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == tag)
-                .map(RawTaggedField::data)
-                .findFirst();
     }
 }

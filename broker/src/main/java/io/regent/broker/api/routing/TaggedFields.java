@@ -1,0 +1,43 @@
+package io.regent.broker.api.routing;
+
+import io.regent.common.Printable;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.protocol.types.Struct;
+
+/** Writes and reads Regent's own fields of an ApiVersions response. Strings are made printable as they are read. */
+final class TaggedFields {
+    private TaggedFields() {}
+
+    static RawTaggedField of(int tag, Struct values) {
+        ByteBuffer bytes = ByteBuffer.allocate(values.sizeOf());
+        values.writeTo(bytes);
+        return new RawTaggedField(tag, bytes.array());
+    }
+
+    static Optional<byte[]> find(ApiVersionsResponseData response, int tag) {
+        return response.unknownTaggedFields().stream()
+                .filter(field -> field.tag() == tag)
+                .map(RawTaggedField::data)
+                .findFirst();
+    }
+
+    static Stream<Struct> structs(Struct parent, String name) {
+        return Arrays.stream(parent.getArray(name)).map(Struct.class::cast);
+    }
+
+    static String string(Struct parent, String name) {
+        return Printable.of(parent.getString(name));
+    }
+
+    static List<String> strings(Struct parent, String name) {
+        return Arrays.stream(parent.getArray(name))
+                .map(text -> Printable.of((String) text))
+                .toList();
+    }
+}

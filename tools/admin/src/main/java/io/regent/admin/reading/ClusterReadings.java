@@ -21,6 +21,7 @@ public final class ClusterReadings implements AutoCloseable {
     private final Reading<VisibleMetadata> borrowed;
     private final Reading<Groups> groups;
     private final Reading<Groups> ownGroups;
+    private final Reading<ClusterClients> clients;
     private final Reading<Logs> logs;
     private final Reading<Map<Integer, HealthReport>> health;
 
@@ -41,6 +42,7 @@ public final class ClusterReadings implements AutoCloseable {
                 threads,
                 clockMs);
         this.health = new Reading<>(new HealthSource(node.brokerId(), this::layout, newCalls()), threads, clockMs);
+        this.clients = new Reading<>(new ClientSource(this::layout, newCalls()), threads, clockMs);
         this.logs = new Reading<>(new LogSource(this::layout, newCalls(), clockMs), threads, clockMs);
     }
 
@@ -64,6 +66,10 @@ public final class ClusterReadings implements AutoCloseable {
     /** The groups of the whole cluster. */
     public Reading<Groups> groups() {
         return groups;
+    }
+
+    public Reading<ClusterClients> clients() {
+        return clients;
     }
 
     public Reading<Logs> logs() {
@@ -99,6 +105,6 @@ public final class ClusterReadings implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
-        List.of(borrowed, groups, ownGroups, logs, health).forEach(Reading::release);
+        List.of(borrowed, groups, ownGroups, clients, logs, health).forEach(Reading::release);
     }
 }

@@ -30,6 +30,7 @@ import io.regent.broker.replica.ReplicationThrottles;
 import io.regent.broker.replica.control.AlterPartitionSender;
 import io.regent.broker.replica.control.ControllerEpochGuard;
 import io.regent.broker.replica.control.ReplicaManager;
+import io.regent.broker.replica.control.SlowFollowers;
 import io.regent.common.EssentialThreads;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.status.Replaceability.ControllerKind;
@@ -78,6 +79,7 @@ record ReplicaAssembly(
         findings.warningsFrom(() -> RestoreHold.warnings(replicas.partitions()));
         if (config.hasBrokerRole()) {
             watchDiskSpace(replicas, findings);
+            watchFollowers(replicas, findings);
         }
         watchTieredReplicas(replicas);
         controller.setIdleTopics(() -> IdleTopics.among(replicas.partitions().online()));
@@ -165,6 +167,16 @@ record ReplicaAssembly(
         Future<?> checks = storage.scheduler().schedule("disk-space", check, 0, DiskReserve.CHECK_MS);
         parts.push("checks of disk space", () -> checks.cancel(false));
         findings.warningsFrom(() -> reserve.findings(self.name()));
+    }
+
+    private void watchFollowers(ReplicaManager replicas, HealthFindings findings) {
+        var followers = new SlowFollowers(
+                self.id(), replicas.fetches().timer(), self.metadata(), control.controller()::roundTripMs, clock);
+        parts.push("delays of followers", followers);
+        Future<?> samples =
+                storage.scheduler().schedule("slow-followers", followers::sample, 0, SlowFollowers.SAMPLE_MS);
+        parts.push("samples of followers", () -> samples.cancel(false));
+        findings.warningsFrom(followers::warnings);
     }
 
     private void watchTieredReplicas(ReplicaManager replicas) {

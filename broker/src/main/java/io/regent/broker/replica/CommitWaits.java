@@ -205,6 +205,10 @@ public final class CommitWaits {
         }
     }
 
+    public boolean hasWaits(TopicPartition id) {
+        return queues.containsKey(id);
+    }
+
     /** How many requests wait. */
     int delayed() {
         return requests.intValue();

@@ -22,11 +22,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -110,6 +112,53 @@ class StalledDiskIT {
         cluster.awaitDeleted("deleted");
 
         assertThat(cluster.linesWith("has stalled")).isEqualTo(stalls);
+    }
+
+    /** Broker 3 follows broker 1 beside another follower, and broker 2 alone. */
+    @Test
+    @Order(0)
+    @Tag("long")
+    void healthWarnsOnceOfASlowFollowerUntilItsDiskRecovers() throws Exception {
+        cluster.create(ItCluster.placed("three-replicas", Collections.nCopies(10, List.of(1, 2, 3))));
+        cluster.create(ItCluster.placed("two-replicas", List.of(List.of(2, 3))));
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "linger.ms", "20");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            Callable<String> healthAfterWrites = () -> {
+                var unused = producer.send(new ProducerRecord<>("two-replicas", "value"));
+                for (int partition = 0; partition < 10; partition++) {
+                    unused = producer.send(new ProducerRecord<>("three-replicas", partition, "key", "value"));
+                }
+                producer.flush();
+                return health(1);
+            };
+            var patiently = await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofSeconds(1));
+            assertThat(healthAfterWrites.call()).doesNotContain("replicates slowly");
+
+            disks.delay(dataOf(3), Set.of(Operation.WRITE), 200);
+            long sinceNanos = System.nanoTime();
+            patiently.until(healthAfterWrites, output -> reportsSlowFollower(1) && reportsSlowFollower(2));
+            String warned = health(1);
+            System.out.printf(
+                    "After %d s: %s%n",
+                    Duration.ofNanos(System.nanoTime() - sinceNanos).toSeconds(), warned);
+
+            assertThat(warned)
+                    .startsWith("Healthy")
+                    .containsOnlyOnce("replicates slowly")
+                    .contains("broker 3 replicates");
+            assertThat(get(1, "/metrics").body())
+                    .containsPattern("kafka_server_replicamanager_followerdelayms\\{follower=\"3\"} \\d{3}");
+            disks.restore(dataOf(3));
+            patiently.until(healthAfterWrites, output -> !output.contains("replicates slowly"));
+        }
+    }
+
+    private static boolean reportsSlowFollower(int leader) {
+        try {
+            return get(leader, "/metrics").body().contains("follower-slow");
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** One sync stays below the timeout for stalls, and two exceed it. The delay outlasts a stall of the data. */

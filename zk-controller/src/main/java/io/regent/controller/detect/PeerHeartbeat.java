@@ -94,6 +94,8 @@ final class PeerHeartbeat {
 
     private long answeredRollCall;
     private long responses;
+    private long sentMs;
+    private OptionalLong roundTripMs = OptionalLong.empty();
     /** A peer counts as slow for a timeout after a delayed response. */
     private long slowUntilMs = Long.MIN_VALUE;
 
@@ -125,6 +127,7 @@ final class PeerHeartbeat {
         HeartbeatFrame.onResponse(made.pipeline(), () -> {
             responded(made);
             if (made == watched) {
+                roundTripMs = OptionalLong.of(SocketPeerWatch.nowMs(loop) - sentMs);
                 answerRollCall();
             }
         });
@@ -169,6 +172,7 @@ final class PeerHeartbeat {
     private void sendOnWatched(long nowMs) {
         state = state.waiting(nowMs);
         sentInRollCall = rollCall;
+        sentMs = nowMs;
         sendRequest(watched);
     }
 
@@ -301,6 +305,10 @@ final class PeerHeartbeat {
     SilenceMeter.Sample sample(long brokerEpoch, long nowMs) {
         return new SilenceMeter.Sample(
                 brokerEpoch, responses, nowMs - state.waitingMs().orElse(nowMs));
+    }
+
+    OptionalLong roundTripMs() {
+        return roundTripMs;
     }
 
     boolean accepts() {

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -43,6 +44,7 @@ public final class SocketPeerWatch implements PeerWatch {
     private final HeartbeatTimeouts timeouts;
     private final Connector connector;
     private final SilenceMeter meter;
+    private final Map<Integer, OptionalLong> roundTripsMs = new ConcurrentHashMap<>();
     private final EventLoop loop;
     private final HeartbeatTimer timer;
     private final DistantPeers distant;
@@ -201,6 +203,13 @@ public final class SocketPeerWatch implements PeerWatch {
         connections.forEach((id, peer) -> peer.sample(nowMs).ifPresent(sample -> samples.put(id, sample)));
         meter.tick(System.currentTimeMillis(), resumed ? 0 : nowMs - measuredMs, samples);
         measuredMs = nowMs;
+        roundTripsMs.keySet().retainAll(connections.keySet());
+        connections.forEach((id, peer) -> peer.heartbeat().ifPresent(each -> roundTripsMs.put(id, each.roundTripMs())));
+    }
+
+    /** Returns how long a peer's last response to a heartbeat took, if there was one. Any thread may call it. */
+    public OptionalLong roundTripMs(int nodeId) {
+        return roundTripsMs.getOrDefault(nodeId, OptionalLong.empty());
     }
 
     @Override

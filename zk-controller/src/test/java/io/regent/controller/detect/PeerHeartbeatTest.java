@@ -110,6 +110,19 @@ class PeerHeartbeatTest {
     }
 
     @Test
+    void theRoundTripIsTheTimeThatTheLastResponseTook() throws Exception {
+        watch("PLAINTEXT", PATIENT_TIMEOUT_MS);
+        Socket probed = acceptHeartbeat();
+        Awaitility.await()
+                .during(Duration.ofMillis(200))
+                .until(() -> watch.roundTripMs(2).isEmpty());
+
+        respond(probed);
+
+        Awaitility.await().until(() -> watch.roundTripMs(2).orElse(0) >= 200);
+    }
+
+    @Test
     void silenceOutlastsANewRegistrationUntilThatResponds() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             watch = new SocketPeerWatch(

@@ -42,6 +42,7 @@ import io.regent.metadata.Finding;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -241,6 +242,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /** As {@link SocketPeerWatch#setStalled}. */
     public void setStalled(boolean stalled) {
         peers.ifPresent(watch -> watch.setStalled(stalled));
+    }
+
+    /** As {@link SocketPeerWatch#roundTripMs}. */
+    public OptionalLong roundTripMs(int nodeId) {
+        return peers.map(watch -> watch.roundTripMs(nodeId)).orElse(OptionalLong.empty());
     }
 
     /** The brokers that this node suspects. */

@@ -116,9 +116,10 @@ public final class ReplicaManager implements AutoCloseable {
         this.logDirMover = new LogDirMover(settings, logs.moves(), context.throttles(), partitions);
         this.survey = new ReplicaSurvey(settings, metadata, context.time(), partitions);
         this.repairer = new Repairer(context, partitions);
-        this.appends = new Appends(partitions, context.operations(), context.traffic(), metadata, context.time());
         PreferredReadReplica preferred = new PreferredReadReplica(selector, metadata);
         this.fetches = new Fetches(partitions, preferred, context);
+        this.appends = new Appends(
+                partitions, context.operations(), context.traffic(), metadata, fetches.timer(), context.time());
         this.control = new ControlRequestProcessor(
                 context,
                 partitions,

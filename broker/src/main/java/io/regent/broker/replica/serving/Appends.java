@@ -61,6 +61,7 @@ public final class Appends {
     private final PartitionRegistry partitions;
     private final DelayedOperations operations;
     private final TopicTraffic traffic;
+    private final FollowerTimer timer;
     private final RefusedBatches refusedBatches;
 
     public Appends(
@@ -68,10 +69,12 @@ public final class Appends {
             DelayedOperations operations,
             TopicTraffic traffic,
             MetadataCache metadata,
+            FollowerTimer timer,
             Time time) {
         this.partitions = partitions;
         this.operations = operations;
         this.traffic = traffic;
+        this.timer = timer;
         this.refusedBatches = new RefusedBatches(time, metadata.current());
         metadata.addListener(refusedBatches::forgetDeleted);
     }
@@ -278,6 +281,10 @@ public final class Appends {
         }
     }
 
+    private static Partition.Appended appendToLog(AppendRequest request, PartitionWrite write) {
+        return write.partition.appendAsLeader(write.records(), request.origin(), request.requiredAcks(), write.guard());
+    }
+
     private PartitionResponse appendOne(AppendRequest request, PartitionWrite write) {
         TopicPartition id = write.id();
         try {
@@ -292,8 +299,9 @@ public final class Appends {
                 write.partition = partitions.require(id);
             }
             refusedBatches.requireInOrder(write);
-            write.appended = write.partition.appendAsLeader(
-                    write.records(), request.origin(), request.requiredAcks(), write.guard());
+            write.appended = timer.wantsAppend()
+                    ? timer.timeAppend(() -> appendToLog(request, write))
+                    : appendToLog(request, write);
             LogAppendInfo info = write.appended.info();
             count(id.topic(), write.records(), info);
             return new PartitionResponse(

@@ -174,6 +174,12 @@ public final class FetchSet {
         return topic;
     }
 
+    /** Returns the slot of a partition, or null if this set lacks it. */
+    FetchSlot slotOf(TopicIdPartition id) {
+        Topic topic = topics.get(Key.of(id.topicId(), id.topic()));
+        return topic == null ? null : topic.slots.get(id.partition());
+    }
+
     private String nameOf(Uuid id) {
         return context.metadata().current().namesById().get(id);
     }
@@ -267,6 +273,9 @@ public final class FetchSet {
         }
         if (admission.isRestricted()) {
             authorize(admission);
+        }
+        if (params.isFromFollower()) {
+            fetches.timer().onFetch(params.replicaId, this);
         }
         boolean done = readDue(params, admission, nowMs);
         lastRequestMs.set(nowMs);
@@ -448,6 +457,9 @@ public final class FetchSet {
             if (slot.refusal != Errors.NONE) {
                 add(response, slot);
             }
+        }
+        if (params.isFromFollower()) {
+            fetches.timer().onResponse(params.replicaId, due.collected());
         }
         discard();
         return response;

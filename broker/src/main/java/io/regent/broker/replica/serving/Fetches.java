@@ -19,6 +19,7 @@ public final class Fetches {
     private final AtomicLong metadataUpdates = new AtomicLong();
     private final AtomicLong topicUpdates = new AtomicLong();
     private final AwaitedFollowers awaitedFollowers;
+    private final FollowerTimer timer;
     private volatile Map<Uuid, String> topicNames = Map.of();
 
     public Fetches(PartitionRegistry partitions, PreferredReadReplica preferred, PartitionContext context) {
@@ -26,6 +27,7 @@ public final class Fetches {
         this.reader = new FetchReader(
                 partitions, preferred, context.brokerId(), context.metadata(), context.throttles(), context.traffic());
         this.awaitedFollowers = new AwaitedFollowers(partitions, context.time());
+        this.timer = new FollowerTimer(context.operations().commits(), context.time());
         context.metadata().addListener(this::onMetadata);
     }
 
@@ -40,6 +42,10 @@ public final class Fetches {
 
     public AwaitedFollowers awaitedFollowers() {
         return awaitedFollowers;
+    }
+
+    public FollowerTimer timer() {
+        return timer;
     }
 
     /** A set without partitions. It must be closed. */

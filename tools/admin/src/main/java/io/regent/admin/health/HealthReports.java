@@ -5,6 +5,7 @@ import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.output.Document;
 import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.health.FollowerDelays;
 import io.regent.common.HealthFinding;
 import java.io.IOException;
 import java.time.Duration;
@@ -122,7 +123,7 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
         Set<HealthFinding> problems = problems().stream()
                 .flatMap(problem -> Stream.of(problem, asOfOlderBroker(problem)))
                 .collect(Collectors.toSet());
-        return merged(HealthReport::warnings).stream()
+        return FollowerDelays.oncePerFollower(merged(HealthReport::warnings)).stream()
                 .filter(warning -> !problems.contains(warning) && !problems.contains(asOfOlderBroker(warning)))
                 .toList();
     }

@@ -34,6 +34,16 @@ class HealthReportsTest {
     }
 
     @Test
+    void aSlowFollowerThatSeveralLeadersReportAppearsOnceWithItsLongestDelay() {
+        HealthFinding.Kind slow = new HealthFinding.Kind("follower-slow", "broker {} takes {} ms");
+        HealthReports reports = HealthReports.of(List.of(
+                HealthReport.NONE.with(List.of(), List.of(slow.of(3, 900), slow.of(4, 200))),
+                HealthReport.NONE.with(List.of(), List.of(slow.of(3, 2000), slow.of(4, 200)))));
+
+        assertThat(reports.warnings()).containsExactly(slow.of(4, 200), slow.of(3, 2000));
+    }
+
+    @Test
     void aFindingThatOldAndNewBrokersReportAppearsOnceWithItsCode() {
         HealthFinding.Kind held = new HealthFinding.Kind("held", "{} is held");
         HealthReport old = HealthReport.NONE.with(

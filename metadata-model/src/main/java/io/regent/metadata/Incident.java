@@ -166,7 +166,7 @@ public record Incident(
 
     /**
      * Adds the outage, or replaces an earlier report of it. The first one stays, as it shows since when outages were
-     * measured.
+     * measured. So does the last that was found at a start, which may be far longer than it seems.
      */
     Incident with(Outage outage) {
         List<Outage> next = new ArrayList<>(measured);
@@ -174,8 +174,9 @@ public record Incident(
         next.add(outage);
         next.sort(Comparator.comparingLong(Outage::fromMs).thenComparingInt(Outage::node));
         if (next.size() > MAX_OUTAGES) {
-            next.remove(Collections.min(
-                    next.subList(1, next.size()), Comparator.comparingLong(each -> each.lengthMs(Long.MAX_VALUE))));
+            List<Outage> spare = new ArrayList<>(next.subList(1, next.size()));
+            next.reversed().stream().filter(Outage::isFoundAtStart).findFirst().ifPresent(spare::remove);
+            next.remove(Collections.min(spare, Comparator.comparingLong(each -> each.lengthMs(Long.MAX_VALUE))));
         }
         return withMeasured(next);
     }
@@ -386,8 +387,37 @@ public record Incident(
                         .orElse(hasEnded() ? open.until(lastMs()) : open));
             }
         }
-        all.addAll(measured);
+        measured.stream()
+                .filter(outage -> !isFoundAgain(outage))
+                .map(this::sinceStop)
+                .forEach(all::add);
         return all;
+    }
+
+    /** Whether an earlier controller has stored the same outage with its real beginning. */
+    private boolean isFoundAgain(Outage outage) {
+        return hasUnknownBeginning(outage)
+                && measured.stream()
+                        .anyMatch(each ->
+                                each.node() == outage.node() && each.epoch() < outage.epoch() && each.spans(outage));
+    }
+
+    /**
+     * Counts an outage that was found at a start from the stored stop of its node, if there is one. The result is an
+     * estimate, since a broker serves during a part of its shutdown.
+     */
+    private Outage sinceStop(Outage outage) {
+        if (!outage.isFoundAtStart()) {
+            return outage;
+        }
+        return steps.reversed().stream()
+                .filter(step ->
+                        step.stage().isOfNode() && step.node() == outage.node() && step.atMs() < outage.fromMs())
+                .findFirst()
+                .filter(last -> last.stage() == Stage.STOPPING)
+                .map(stop ->
+                        new Outage(outage.node(), stop.atMs(), outage.toMs(), outage.partitions(), Outage.ESTIMATED))
+                .orElse(outage);
     }
 
     /** The longest time for which a partition had no working leader. */
@@ -396,15 +426,26 @@ public record Incident(
     }
 
     /**
-     * Whether the outage may be much older, because its controller only found it at the election, or had just crashed
+     * Whether a partition may have lacked a leader for longer than the {@link #longestOutage} says. An outage whose
+     * beginning nobody saw may be the longest in truth, however little of it was measured.
+     */
+    public boolean isLowerBound(Outage longest) {
+        return outages().stream().anyMatch(each -> hasUnknownBeginning(each) && !longest.spans(each));
+    }
+
+    /**
+     * Whether the outage may be much older, because its controller only found it at the election, or had just started
      * itself.
      */
-    public boolean isLowerBound(Outage outage) {
-        return steps.stream().filter(step -> step.epoch() == outage.epoch()).anyMatch(step -> switch (step.stage()) {
-            case ELECTED -> step.atMs() == outage.fromMs();
-            case DECIDED -> findsOwnCrash(step);
-            default -> false;
-        });
+    private boolean hasUnknownBeginning(Outage outage) {
+        return outage.isFoundAtStart()
+                || steps.stream()
+                        .filter(step -> step.epoch() == outage.epoch())
+                        .anyMatch(step -> switch (step.stage()) {
+                            case ELECTED -> step.atMs() == outage.fromMs();
+                            case DECIDED -> findsOwnCrash(step);
+                            default -> false;
+                        });
     }
 
     private boolean findsOwnCrash(Step decided) {

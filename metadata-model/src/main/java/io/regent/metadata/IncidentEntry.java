@@ -12,10 +12,16 @@ public sealed interface IncidentEntry
      * @param toMs when the last of them had one again; empty while the outage lasts
      * @param partitions how many had none for the whole time
      * @param epoch the epoch of the controller that measured it, or {@link #ESTIMATED}
+     * @param isFoundAtStart whether that controller found it right after its own start, so that it may be much older
      */
-    record Outage(int node, long fromMs, OptionalLong toMs, int partitions, int epoch) implements IncidentEntry {
+    record Outage(int node, long fromMs, OptionalLong toMs, int partitions, int epoch, boolean isFoundAtStart)
+            implements IncidentEntry {
         /** Marks an outage that was derived from the steps of a controller that measured none. */
         static final int ESTIMATED = 0;
+
+        public Outage(int node, long fromMs, OptionalLong toMs, int partitions, int epoch) {
+            this(node, fromMs, toMs, partitions, epoch, false);
+        }
 
         public boolean lasts() {
             return toMs.isEmpty();
@@ -33,8 +39,14 @@ public sealed interface IncidentEntry
             return node == other.node && fromMs == other.fromMs;
         }
 
+        /** Whether this outage began before the other, and did not end before it. */
+        boolean spans(Outage other) {
+            return fromMs < other.fromMs && toMs.orElse(Long.MAX_VALUE) >= other.toMs.orElse(Long.MAX_VALUE);
+        }
+
         Outage until(long endMs) {
-            return new Outage(node, fromMs, OptionalLong.of(Math.max(fromMs, endMs)), partitions, epoch);
+            return new Outage(
+                    node, fromMs, OptionalLong.of(Math.max(fromMs, endMs)), partitions, epoch, isFoundAtStart);
         }
     }
 

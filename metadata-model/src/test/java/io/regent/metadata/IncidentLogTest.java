@@ -157,6 +157,35 @@ class IncidentLogTest {
         assertThat(only().failoverMs()).contains(7_000L);
     }
 
+    @Test
+    void aShortOutageOfUnknownAgeMakesTheLongestALowerBoundEvenAmongMany() throws BadZnodeException {
+        add(1, 10, Stage.STOPPING);
+        log = log.with(IntStream.range(0, 20)
+                .mapToObj(each -> new Outage(1, 2_000 + each, OptionalLong.of(2_583), 1, 5))
+                .toList());
+        Outage handover = only().longestOutage(nowMs).orElseThrow();
+        assertThat(only().isLowerBound(handover)).isFalse();
+
+        log = log.with(List.of(new Outage(2, 22_000, OptionalLong.of(22_100), 1, 6, true)));
+        log = IncidentsZnode.decode(IncidentsZnode.encode(log));
+
+        assertThat(only().longestOutage(nowMs)).contains(handover);
+        assertThat(only().isLowerBound(handover)).isTrue();
+    }
+
+    @Test
+    void anOutageFoundAtAStartCountsFromItsNodesStopUnlessTheNodeHadReturned() {
+        add(1, 10, Stage.STOPPING);
+        add(1, 11, Stage.REGISTERED);
+        add(2, 20, Stage.STOPPING);
+        log = log.with(List.of(
+                new Outage(1, 22_000, OptionalLong.of(22_100), 1, 6, true),
+                new Outage(2, 22_000, OptionalLong.of(22_100), 1, 6, true)));
+
+        assertThat(only().outages()).extracting(Outage::fromMs).containsExactly(22_000L, 6_000L);
+        assertThat(only().outages()).extracting(Outage::isEstimated).containsExactly(false, true);
+    }
+
     private void loseContact(int node, long fromMs, long toMs) {
         log = log.with(List.of(new LostContact(node, fromMs, toMs, 2)));
     }

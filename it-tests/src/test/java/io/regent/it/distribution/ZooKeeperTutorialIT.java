@@ -46,7 +46,7 @@ class ZooKeeperTutorialIT {
     private static final Pattern RUNS_UNTIL_STOPPED =
             Pattern.compile("^bin/regent (zookeeper|broker|controller --watch) ");
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Pattern SUCCESSOR = Pattern.compile("node [23] has won the election, with epoch 2");
+    private static final Pattern SUCCESSOR = Pattern.compile("node [23] is elected controller, with epoch 2");
     private static final Duration TIMEOUT = ItCluster.TIMEOUT.multipliedBy(2);
 
     /** A pause of a busy machine must not cause a further election. The kill is detected without these timeouts. */

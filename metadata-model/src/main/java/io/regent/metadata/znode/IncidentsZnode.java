@@ -75,6 +75,9 @@ public final class IncidentsZnode {
             JsonFields.write(json, "to", outage.toMs());
             json.writeNumberField("partitions", outage.partitions());
             json.writeNumberField("epoch", outage.epoch());
+            if (outage.isFoundAtStart()) {
+                json.writeBooleanField("found_at_start", true);
+            }
         });
     }
 
@@ -141,7 +144,8 @@ public final class IncidentsZnode {
                     each.number("from"),
                     each.optionalNumber("to"),
                     each.integer("partitions"),
-                    each.integer("epoch")));
+                    each.integer("epoch"),
+                    each.optionalFlag("found_at_start")));
         }
         return new Incident(tree.integer("number"), steps, totals, tree.integer("omitted"), outages);
     }

@@ -296,7 +296,7 @@ class LivePageTest {
         browser.open(endpoint.url(), 1400, 900);
 
         await("#verdict", "66 partitions under-replicated.");
-        await("#failover-cause", "Broker 2 is declared dead");
+        await("#failover-cause", "Broker 2 is suspected");
         await("#reassignments [data-key=orders-1]", "300 MB of 1 GB");
         await("#reassignments [data-key=orders-5]", "2.61 MB of 40.4 MB");
         await("#reassignments [data-key=orders-5]", "broker 2 is down");
@@ -481,7 +481,7 @@ class LivePageTest {
         browser.open(endpoint.url(), 1400, 900);
 
         await("#incidents", "Incident 2");
-        assertThat(browser.text("#failover-cause")).contains("Broker 2 is declared dead");
+        assertThat(browser.text("#failover-cause")).contains("Broker 2 is suspected");
     }
 
     @Test

@@ -551,7 +551,7 @@ class WatchedClusterTest {
             System.out.println("The page named the new controller " + (changedMs - killedMs) + " ms after the kill.");
             Awaitility.await()
                     .atMost(SOON)
-                    .until(() -> browser.text("#incidents").contains("broker " + controller + " is declared dead"));
+                    .until(() -> browser.text("#incidents").contains("broker " + controller + " is suspected"));
             assertThat(browser.text("#verdict"))
                     .contains("Broker " + cluster(watched).at("/controller/id").asInt() + " is the controller");
             browser.screenshot(Path.of("target", "screenshots", "failover.png"));

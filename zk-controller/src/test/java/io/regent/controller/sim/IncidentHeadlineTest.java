@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.regent.controller.core.incident.IncidentTracker;
+import io.regent.controller.core.incident.Sighting;
 import io.regent.controller.sim.runtime.SimTrace;
 import io.regent.controller.status.Sightings;
 import io.regent.controller.zk.shared.ZooKeeperContact;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.Incident;
+import io.regent.metadata.IncidentEntry.Outage;
 import io.regent.metadata.IncidentLog;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Replicas;
@@ -36,6 +38,9 @@ class IncidentHeadlineTest {
 
     /** The last acknowledgement may follow the new leader's by a few slow messages. */
     private static final long TOLERANCE_MS = 250;
+
+    /** A broker leads for up to this long after its stop has begun. */
+    private static final long SHUTDOWN_MS = 1_000;
 
     @AutoClose
     static final AutoCloseable QUIET = SimTrace.quiet(false);
@@ -199,6 +204,128 @@ class IncidentHeadlineTest {
         assertThat(incident.outages())
                 .allMatch(incident::isLowerBound)
                 .anyMatch(outage -> outage.node() == controller.id());
+    }
+
+    /** Stops the nodes together. The controller stores what it has seen before it resigns, as its recorder does. */
+    private void stopWithController(List<SimNode> nodes) {
+        SimController process = controller.regentController().orElseThrow();
+        Sightings sightings = process.history().sightings();
+        nodes.forEach(SimNode::stop);
+        controller.stop();
+        for (long ms = 0; world.activeController().filter(controller::equals).isPresent(); ms += STEP_MS) {
+            assertThat(ms).isLessThan(10_000);
+            pass(STEP_MS);
+        }
+        sightings.add(new Sighting.Leaves(false), world.clock().nowMs());
+        sightings.take().forEach(each -> log = log.with(trackers.get(process).saw(each.sighting(), each.atMs())));
+    }
+
+    private void assertHeadlineIsTrueOrALowerBound() {
+        long nowMs = world.clock().nowMs();
+        Incident incident = log.incidents().getLast();
+        assertThat(incident.longestOutage(nowMs)).as("%s", log).hasValueSatisfying(longest -> {
+            long leastMs = incident.isLowerBound(longest) ? 0 : longestMs - TOLERANCE_MS;
+            assertThat(longest.lengthMs(nowMs)).as("%s", log).isBetween(leastMs, longestMs + SHUTDOWN_MS);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStopOfAllNodesCountsFromTheStoredStop(boolean leaderReturnsFirst) {
+        create("single", others.getFirst());
+        pass(2_000);
+        stopWithController(others);
+        pass(15_000);
+        (leaderReturnsFirst ? others.getFirst() : controller).start();
+        pass(3_000);
+        (leaderReturnsFirst ? controller : others.getFirst()).start();
+        pass(5_000);
+
+        assertHeadlineIsTrue(SHUTDOWN_MS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLastLeaderWhoseEndNobodyStoredIsNotHiddenByTheHandoverToIt(boolean isKilled) {
+        SimNode leader = others.getFirst();
+        create("replicated", controller, leader);
+        others.stream().skip(1).forEach(SimNode::stop);
+        pass(12_000);
+        stopWithController(List.of());
+        // The successor ends the handover, and goes before it can store anything more.
+        pass(12_000);
+        if (isKilled) {
+            leader.kill();
+        } else {
+            leader.stop();
+        }
+        pass(isKilled ? 3_000 : 15_000);
+        (isKilled ? controller : leader).start();
+        pass(15_000);
+
+        assertHeadlineIsTrueOrALowerBound();
+    }
+
+    @Test
+    void theRestartOfTheOnlyBrokerIsOneExactOutage() {
+        create("single", controller);
+        others.forEach(SimNode::stop);
+        pass(12_000);
+        log = log.with(trackers.get(controller.regentController().orElseThrow())
+                .saw(new Sighting.Leaves(false), world.clock().nowMs()));
+        controller.stop();
+        pass(15_000);
+        controller.start();
+        pass(5_000);
+
+        Incident incident = log.incidents().getLast();
+        assertHeadlineIsTrue(SHUTDOWN_MS);
+        assertThat(incident.outages())
+                .hasSize(1)
+                .noneMatch(incident::isLowerBound)
+                .noneMatch(Outage::isEstimated);
+    }
+
+    @Test
+    void aRollingRestartCountsOnlyItsHandovers() {
+        create("replicated", others.get(0), others.get(1), controller);
+        for (SimNode node : List.of(others.get(0), others.get(1), controller)) {
+            node.stop();
+            pass(3_000);
+            node.start();
+            pass(4_000);
+        }
+
+        assertHeadlineIsTrue(TOLERANCE_MS);
+        assertThat(log.incidents())
+                .allSatisfy(each -> assertThat(each.outages()).noneMatch(each::isLowerBound));
+    }
+
+    @Test
+    void aMoveOfTheControllerIsNoOutage() {
+        world.nodes().values().forEach(node -> create("on-" + node.id(), node));
+        for (int move = 0; move < 3; move++) {
+            world.zooKeeper().writeByHand(List.of(Op.delete("/controller", -1)));
+            pass(3_000);
+        }
+
+        assertThat(log.incidents())
+                .isNotEmpty()
+                .allSatisfy(each -> assertThat(each.outages()).isEmpty());
+    }
+
+    @Test
+    void aLeaderThatOnlyRegistersAgainHasNoOutage() {
+        create("single", controller);
+        others.forEach(SimNode::stop);
+        pass(12_000);
+        long epoch = controller.brokerEpoch();
+        controller.session().expire();
+        pass(8_000);
+
+        assertThat(controller.brokerEpoch()).isGreaterThan(epoch);
+        assertThat(log.incidents())
+                .allSatisfy(each -> assertThat(each.outages()).isEmpty());
     }
 
     static IntStream seeds() {

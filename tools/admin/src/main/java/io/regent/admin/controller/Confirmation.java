@@ -110,7 +110,7 @@ final class Confirmation implements AutoCloseable {
 
     private static String text(int knowing, SortedMap<Integer, String> failures) {
         return failures.isEmpty()
-                ? "all live brokers know the new controller"
+                ? "the new controller is announced to all live brokers"
                 : knowing + " of " + Units.count(knowing + failures.size(), "broker")
                         + " confirmed the new controller, but not " + Output.brokers(failures.keySet()) + " ("
                         + failures.firstEntry().getValue() + ")";

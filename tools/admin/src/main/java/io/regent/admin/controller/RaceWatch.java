@@ -158,7 +158,7 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
     }
 
     private void elected(Holder winner) {
-        String text = "node " + winner.id() + " has won the election, with epoch " + winner.epoch()
+        String text = "node " + winner.id() + " is elected controller, with epoch " + winner.epoch()
                 + (lastChange.isReplacement() ? "; it replaced the znode in one transaction" : "");
         RaceStep elected = add(RaceStep.Stage.ELECTED, lastChange.atMs(), Optional.of(winner), text);
         Optional<Integer> former = vacancy().map(Vacated::formerId);

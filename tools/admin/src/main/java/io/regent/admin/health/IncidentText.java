@@ -32,8 +32,18 @@ public final class IncidentText {
         if (beganMs < incident.steps().getFirst().atMs()) {
             rows.add(new Row(0, "fault", "first sign of the fault"));
         }
-        incident.steps().forEach(step -> rows.add(new Row(step.atMs() - beganMs, label(step.stage()), text(step))));
+        incident.steps().forEach(step -> rows.add(new Row(step.atMs() - beganMs, name(step.stage()), text(step))));
         return rows;
+    }
+
+    /** The name that the log, the drill and the pages also use. JSON has the stored name. */
+    private static String name(Stage stage) {
+        return switch (stage) {
+            case VERDICT -> "suspected";
+            case WOULD_ACT -> "would suspect";
+            case IN_SYNC -> "in the ISR";
+            default -> label(stage);
+        };
     }
 
     /** To the millisecond below a second, and to a tenth of a second below a minute. */
@@ -137,17 +147,17 @@ public final class IncidentText {
         return switch (step.stage()) {
             case STOPPING -> node + " begins a controlled shutdown";
             case STOPPED -> node + " has stopped";
-            case VERDICT -> node + " is declared dead: " + step.detail();
-            case WOULD_ACT -> node + " would be declared dead: " + step.detail();
+            case VERDICT -> node + " is suspected: " + step.detail();
+            case WOULD_ACT -> node + " would be suspected: " + step.detail();
             case UNREACHABLE -> node + " keeps its leaders, since it may still serve clients: " + step.detail();
             case RESPONDS -> node + " responds again, without a restart";
             case SESSION_ENDED -> node + " has lost its ZooKeeper session, or a new process has taken its place";
             case REPLICAS_FAILED -> node + " cannot serve " + partitions + ", as after a failed disk";
             case REGISTERED -> node + " has registered again";
             case UNCLEAN_START -> node + " is back after an unclean shutdown";
-            case ELECTED -> node + " is the controller, with epoch " + step.epoch();
-            case LOADED -> "the controller has read the cluster";
-            case DECIDED -> "the controller has chosen leaders and ISRs";
+            case ELECTED -> node + " is elected controller, with epoch " + step.epoch();
+            case LOADED -> "the controller has loaded the cluster";
+            case DECIDED -> "the controller has decided on leaders and ISRs";
             case LEADERS_MOVED -> "the controller has stored a new leader for " + partitions;
             case LEADERS_BACK -> "the former leader is back for " + partitions;
             case ZOOKEEPER_LOST -> "ZooKeeper does not respond to " + step.detail();
@@ -157,7 +167,7 @@ public final class IncidentText {
             case LEADERLESS -> "no replica can lead " + partitions;
             case LOGS_COMPARED -> "after a comparison of logs: " + elected;
             case UNCLEAN_ELECTION -> "records may be lost: " + elected;
-            case ANNOUNCED -> "all live brokers have acknowledged";
+            case ANNOUNCED -> "the changes are announced to all live brokers";
             case IN_SYNC -> "all ISRs are whole";
         };
     }

@@ -52,7 +52,7 @@ class ControllerCommandTest {
                     "standby",
                     "would not run",
                     "Last election (incident",
-                    "node 2 is the controller");
+                    "node 2 is elected controller");
             PromisedJson.check("controller", cluster.run("controller --json"));
             assertThat(cluster.run("controller move --to 2").exitsWith(0).out()).contains("already");
             assertThat(cluster.run("controller move --to 3").exitsWith(1).err()).contains("lack the controller role");

@@ -90,7 +90,7 @@ class ElectionsWithoutBrokersTest {
                 .contains("Controller: none");
         elect(2);
         RaceStep elected = next(watch);
-        assertThat(elected.line()).endsWith("node 2 has won the election, with epoch 2");
+        assertThat(elected.line()).endsWith("node 2 is elected controller, with epoch 2");
         PromisedJson.check("controller, watch", new CommandCluster.Result(0, JsonText.line(elected.document()), ""));
         assertThat(next(watch).stage()).isEqualTo(RaceStep.Stage.KNOWN);
     }

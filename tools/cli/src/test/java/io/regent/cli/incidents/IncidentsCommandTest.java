@@ -38,7 +38,12 @@ class IncidentsCommandTest {
                             .isNumber());
             assertThat(cluster.run("incidents show 1").exitsWith(0).out())
                     .containsSubsequence(
-                            "controlled restart", "1 leader change", "is the controller", "all ISRs are whole");
+                            "controlled restart",
+                            "1 leader change",
+                            "is elected",
+                            "announced",
+                            "in the ISR",
+                            "all ISRs are whole");
             assertThat(cluster.run("incidents show 2").exitsWith(1).err()).contains("there is no incident 2");
             assertThat(cluster.run("incidents --json show 1").exitsWith(1).err())
                     .contains("give the options after");

@@ -45,7 +45,8 @@ public final class IncidentTracker {
     private final Set<Integer> accusedControllers = new TreeSet<>();
     private final List<Step> held = new ArrayList<>();
     private final List<IncidentEntry> due = new ArrayList<>();
-    private final OutageMeter outages = new OutageMeter(due::add);
+    private final ProcessStart start;
+    private final OutageMeter outages;
 
     /** Since when the nodes of the next sighting have not responded. */
     private final Map<Integer, Long> missingSinceMs = new TreeMap<>();
@@ -74,6 +75,8 @@ public final class IncidentTracker {
 
     public IncidentTracker(int nodeId) {
         this.nodeId = nodeId;
+        this.start = new ProcessStart(nodeId);
+        this.outages = new OutageMeter(start, due::add);
     }
 
     /** Returns the entries that are due now. */
@@ -152,6 +155,7 @@ public final class IncidentTracker {
 
     private void nodesSeen(List<BrokerRegistration> all, long atMs) {
         List<BrokerRegistration> before = List.copyOf(nodes.values());
+        start.saw(all, atMs);
         nodes.clear();
         all.forEach(node -> nodes.put(node.id(), node));
         for (BrokerRegistration old : before) {

@@ -29,11 +29,12 @@ import java.util.function.Consumer;
  */
 final class OutageMeter {
     /** The set holds the partitions that still wait. An inherited gap was found at the beginning of the term. */
-    private record Gap(int node, long fromMs, Set<PartitionId> waiting, boolean isInherited) {}
+    private record Gap(int node, long fromMs, Set<PartitionId> waiting, boolean isInherited, boolean isFoundAtStart) {}
 
     /** @param toMs {@link Long#MAX_VALUE} while the node is down */
     private record Absence(long fromMs, long toMs) {}
 
+    private final ProcessStart start;
     private final Consumer<IncidentEntry> reports;
     private final Map<Integer, Absence> absences = new TreeMap<>();
     private final List<Gap> gaps = new ArrayList<>();
@@ -41,7 +42,11 @@ final class OutageMeter {
     private long electedMs;
     private boolean isStillOutDue;
 
-    OutageMeter(Consumer<IncidentEntry> reports) {
+    /** Holds from a takeover at the start until the brokers acknowledge it. Any of them may be long dead. */
+    private boolean isAtStart;
+
+    OutageMeter(ProcessStart start, Consumer<IncidentEntry> reports) {
+        this.start = start;
         this.reports = reports;
     }
 
@@ -62,7 +67,7 @@ final class OutageMeter {
                     led.add(partition);
                 }
             });
-            open(new Gap(node, sinceMs, led, false));
+            open(new Gap(node, sinceMs, led, false, isAtStart));
         }
     }
 
@@ -87,12 +92,14 @@ final class OutageMeter {
                 .filter(step -> step.stage() == Incident.Stage.UNCLEAN_START)
                 .map(Incident.Step::node)
                 .toList();
+        Set<Integer> returned = decision.beginsTerm() ? start.returned(before, electedMs) : Set.of();
         Map<Integer, Set<PartitionId>> lost = new TreeMap<>();
         Consumer<PartitionId> check = partition -> {
             if (exists(partition, before) && exists(partition, decision.image())) {
                 PartitionState state = before.state(partition);
                 boolean isLost = !isServed(partition, decision.image())
                         || crashed.contains(state.leader())
+                        || returned.contains(state.leader())
                         || state.leader() != decision.image().state(partition).leader();
                 if (isLost
                         && !state.isr().isEmpty()
@@ -103,11 +110,13 @@ final class OutageMeter {
             }
         };
         if (decision.beginsTerm()) {
+            isAtStart = start.takesOverAtStart(before, electedMs);
             PartitionSet.ofAll(before).forEach(check);
-            lost.forEach((node, partitions) -> open(new Gap(node, downSince(node, electedMs), partitions, true)));
+            lost.forEach(
+                    (node, partitions) -> open(new Gap(node, downSince(node, electedMs), partitions, true, isAtStart)));
         } else {
             decision.changes().forEach(change -> check.accept(change.partition()));
-            lost.forEach((node, partitions) -> open(new Gap(node, decidedMs, partitions, false)));
+            lost.forEach((node, partitions) -> open(new Gap(node, decidedMs, partitions, false, false)));
         }
     }
 
@@ -120,6 +129,7 @@ final class OutageMeter {
 
     /** The brokers know this image. */
     void announced(ClusterImage image, long atMs) {
+        isAtStart = false;
         for (Gap gap : gaps) {
             int before = gap.waiting().size();
             gap.waiting().removeIf(partition -> !exists(partition, image) || isServed(partition, image));
@@ -144,7 +154,7 @@ final class OutageMeter {
     }
 
     private void report(Gap gap, OptionalLong toMs, int partitions) {
-        reports.accept(new Outage(gap.node(), gap.fromMs(), toMs, partitions, epoch));
+        reports.accept(new Outage(gap.node(), gap.fromMs(), toMs, partitions, epoch, gap.isFoundAtStart()));
     }
 
     /** A suspected leader does not count even if it responds, since that may be a new process. */

@@ -123,13 +123,13 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
             return new Limit(
                     number(SILENCE) + PROMPT_FAILOVER_MS,
                     "a node that does not respond to a majority of its peers for " + SILENCE + " (" + number(SILENCE)
-                            + ") is declared dead");
+                            + ") is suspected");
         }
         if (watchesConnections() && number(HEARTBEAT) > 0) {
             return new Limit(
                     number(HEARTBEAT) * 4 / 3 + PROMPT_FAILOVER_MS,
                     "a node that does not respond to heartbeats for " + HEARTBEAT + " (" + number(HEARTBEAT)
-                            + ") is declared dead");
+                            + ") is suspected");
         }
         return afterSession(controller);
     }

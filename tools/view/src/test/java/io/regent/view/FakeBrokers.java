@@ -11,6 +11,7 @@ import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -123,6 +124,12 @@ public final class FakeBrokers implements BrokerAccess {
     public final Set<Integer> loading = ConcurrentHashMap.newKeySet();
     public final Set<Integer> failedDisk = ConcurrentHashMap.newKeySet();
 
+    /** Brokers that have given up their partitions of the offsets topic, although the metadata still names them. */
+    public final Set<Integer> resigned = ConcurrentHashMap.newKeySet();
+
+    /** What happens once, just before a broker lists its groups. */
+    public final Map<Integer, Runnable> beforeList = new ConcurrentHashMap<>();
+
     /** What the ACLs allow. */
     public volatile boolean mayDescribeCluster = true;
 
@@ -202,9 +209,12 @@ public final class FakeBrokers implements BrokerAccess {
         return new Client() {
             @Override
             public AbstractResponse send(Node broker, AbstractRequest.Builder<?> builder) throws IOException {
-                AbstractRequest request = old && builder.apiKey() == ApiKeys.OFFSET_FETCH
-                        ? builder.build((short) 6)
-                        : builder.build(builder.latestAllowedVersion());
+                AbstractRequest request = builder.build(
+                        switch (builder.apiKey()) {
+                            case OFFSET_FETCH -> old ? 6 : builder.latestAllowedVersion();
+                            case DESCRIBE_LOG_DIRS -> old ? 1 : builder.latestAllowedVersion();
+                            default -> builder.latestAllowedVersion();
+                        });
                 sent.add(new Sent(broker.id(), request));
                 while (hung.contains(broker.id()) && !Thread.currentThread().isInterrupted()) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
@@ -245,7 +255,10 @@ public final class FakeBrokers implements BrokerAccess {
             case OffsetFetchRequest fetch ->
                 new OffsetFetchResponse(
                         fetch.groups().stream().map(this::offsets).toList(), fetch.version());
-            case ListOffsetsRequest list -> listOffsets(list);
+            case ListOffsetsRequest list ->
+                resigned.contains(broker) && list.topics().getFirst().name().equals(OFFSETS)
+                        ? list.getErrorResponse(Errors.NOT_LEADER_OR_FOLLOWER.exception())
+                        : listOffsets(list);
             case DescribeLogDirsRequest describe -> logDirs(broker);
             case ApiVersionsRequest versions -> health(broker);
             case MetadataRequest wanted -> metadata(wanted);
@@ -266,6 +279,10 @@ public final class FakeBrokers implements BrokerAccess {
     }
 
     private ListGroupsResponse listGroups(int broker) {
+        Optional.ofNullable(beforeList.remove(broker)).ifPresent(Runnable::run);
+        if (resigned.contains(broker)) {
+            return new ListGroupsResponse(new ListGroupsResponseData());
+        }
         if (loading.contains(broker)) {
             return new ListGroupsResponse(
                     new ListGroupsResponseData().setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code()));
@@ -396,8 +413,9 @@ public final class FakeBrokers implements BrokerAccess {
                         .setNodeId(node.id())
                         .setHost(node.host())
                         .setPort(node.port())));
-        for (TopicMetadata topic : request.isAllTopics() ? metadata.current().topics() : List.<TopicMetadata>of()) {
-            if (mayDescribeTopic.test(topic.name())) {
+        for (TopicMetadata topic : metadata.current().topics()) {
+            if (mayDescribeTopic.test(topic.name())
+                    && (request.isAllTopics() || request.topics().contains(topic.name()))) {
                 response.topics()
                         .add(new MetadataResponseTopic()
                                 .setName(topic.name())
@@ -412,7 +430,8 @@ public final class FakeBrokers implements BrokerAccess {
             }
         }
         if (!request.isAllTopics()) {
-            request.topics()
+            request.topics().stream()
+                    .filter(topic -> response.topics().find(topic) == null)
                     .forEach(topic -> response.topics()
                             .add(new MetadataResponseTopic()
                                     .setName(topic)

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -167,6 +168,67 @@ class GroupRoutesTest {
                         "Broker 2 did not report some of its groups: it is still loading them");
     }
 
+    private void moveCoordinator(int partition, int to) {
+        served.cluster.announce(
+                ServedCluster.BROKERS,
+                List.of(FakeCluster.state(
+                        FakeBrokers.OFFSETS, partition, to, ServedCluster.BROKERS, ServedCluster.BROKERS)));
+    }
+
+    /** Returns the first reading that has arrived, so that no later one can make up for it. */
+    private JsonNode firstReading() {
+        return Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> served.json("/cluster/groups"), groups -> groups.hasNonNull("measuredAt"));
+    }
+
+    @Test
+    void noGroupIsOmittedWhenItsCoordinatorMovesDuringTheReading() {
+        moveCoordinator(2, 2);
+        brokers.beforeList.put(2, () -> moveCoordinator(2, 3));
+
+        JsonNode groups = firstReading();
+
+        assertThat(columns(groups.get("rows"), "id", "coordinator")).containsExactly("a 2", "c 1", "b 3");
+        assertThat(fields(groups, "lag", "complete")).isEqualTo("80 true");
+    }
+
+    @Test
+    void aMoveThatOutlastsTheReadingLeavesItIncomplete() throws Exception {
+        brokers.resigned.add(1);
+
+        assertThat(problems(firstReading())).contains("Groups may be missing: their coordinators are moving");
+        assertThat(served.get("/cluster/group?id=c").statusCode()).isEqualTo(503);
+        assertThat(metrics()).contains("regent_consumergroup_complete 0");
+    }
+
+    @Test
+    void aScrapeIsNotCompleteWithoutAGroupThatHasJustMovedHere() throws Exception {
+        Awaitility.await().until(() -> metrics().contains("regent_consumergroup_complete 1"));
+
+        moveCoordinator(1, 1);
+
+        assertThat(metrics())
+                .containsAnyOf("regent_consumergroup_complete 0", "kafka_consumergroup_members{consumergroup=\"a\"} 0");
+    }
+
+    @Test
+    void aMoveBetweenOtherBrokersLeavesTheScrapeComplete() {
+        brokers.resigned.add(2);
+
+        Awaitility.await().until(() -> metrics().contains("regent_consumergroup_complete 1"));
+    }
+
+    @Test
+    void aHiddenOffsetsTopicIsNotTakenForAMove() {
+        brokers.mayDescribeTopic = topic -> !topic.equals(FakeBrokers.OFFSETS);
+
+        served.awaitJson(
+                "/cluster/groups",
+                groups -> assertThat(fields(groups, "total", "complete")).isEqualTo("3 true"));
+    }
+
     @Test
     void partitionsWithoutALeaderAreNamed() throws Exception {
         served.cluster.announce(List.of(1, 3), List.of());
@@ -242,7 +304,7 @@ class GroupRoutesTest {
     }
 
     @Test
-    void aThousandGroupsTakeFourRequestsForEachBrokerAndEachPartitionIsAskedForOnce() throws Exception {
+    void aThousandGroupsTakeEightRequestsForEachBrokerAndEachPartitionIsAskedForOnce() throws Exception {
         IntStream.range(3, 1_000)
                 .forEach(number -> brokers.commit("group-" + number, Map.of(FIRST, 1L, SECOND, 1L, THIRD, 1L)));
         served.get("/healthz");
@@ -259,7 +321,7 @@ class GroupRoutesTest {
         long readings = 1 + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
         int requestsForRights = 2;
         assertThat((long) sent.size())
-                .isLessThanOrEqualTo(readings * (4L * ServedCluster.BROKERS.size() + requestsForRights));
+                .isLessThanOrEqualTo(readings * (8L * ServedCluster.BROKERS.size() + requestsForRights));
         assertThat(brokers.sent(ApiKeys.LIST_OFFSETS))
                 .isNotEmpty()
                 .allSatisfy(each -> assertThat(((ListOffsetsRequest) each.request()).topics())

@@ -17,6 +17,7 @@ import io.regent.broker.standby.LogReplay;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.broker.standby.TakeoverWaits;
 import io.regent.broker.timer.DrivenTimer;
+import io.regent.common.CoordinatorPartition;
 import io.regent.common.ExpiryClock;
 import io.regent.metadata.Feature;
 import java.util.Collection;
@@ -211,7 +212,7 @@ public final class LocalGroupCoordinator implements AutoCloseable {
         if (!active) {
             throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
         }
-        return Utils.abs(groupId.hashCode()) % partitionCount;
+        return CoordinatorPartition.of(groupId, partitionCount);
     }
 
     /** Like {@link #partition}, but waits a moment if this broker may be taking the partition over. */

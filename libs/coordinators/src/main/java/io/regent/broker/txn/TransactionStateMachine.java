@@ -1,5 +1,6 @@
 package io.regent.broker.txn;
 
+import io.regent.common.CoordinatorPartition;
 import io.regent.common.ExpiryClock;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.ExponentialBackoff;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
-import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,7 +101,7 @@ final class TransactionStateMachine {
     }
 
     int partitionFor(String id) {
-        return Utils.abs(id.hashCode()) % settings.partitions();
+        return CoordinatorPartition.of(id, settings.partitions());
     }
 
     /** Called when this broker leads a partition in a new leader epoch. */

@@ -136,11 +136,6 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
         return versions().apiVersion(request.id) != null;
     }
 
-    /** Whether the broker serves this version of a request, or a newer one. */
-    public boolean serves(ApiKeys request, short version) throws IOException {
-        return serves(request) && versions().apiVersion(request.id).maxVersion() >= version;
-    }
-
     private ApiVersionsResponse versions() throws IOException {
         if (versions == null) {
             versions = (ApiVersionsResponse) send(
@@ -185,7 +180,10 @@ public final class BrokerProbe implements CoordinatorClient.Connection, AutoClos
     @Override
     public <R extends AbstractResponse> R send(AbstractRequest.Builder<?> request, Class<R> response)
             throws IOException {
-        AbstractRequest built = NewestVersion.of(request, versions());
+        // Any broker answers ApiVersions in any version, so a health check needs only one round trip.
+        boolean skipsNegotiation = request.apiKey() == ApiKeys.API_VERSIONS
+                && request.oldestAllowedVersion() == request.latestAllowedVersion();
+        AbstractRequest built = skipsNegotiation ? request.build() : NewestVersion.of(request, versions());
         return response.cast(send(built.apiKey(), built.version(), built));
     }
 

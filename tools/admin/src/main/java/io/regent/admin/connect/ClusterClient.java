@@ -193,6 +193,11 @@ public final class ClusterClient implements AutoCloseable {
         return MetadataSnapshot.of(response.data(), "");
     }
 
+    /** The address of a live broker in a {@link #snapshot}. */
+    public static Node node(MetadataSnapshot snapshot, int id) {
+        return snapshot.broker(id).flatMap(broker -> broker.node("")).orElseThrow();
+    }
+
     /** All topics by name, the internal ones last. */
     public List<TopicMetadata> topics() {
         return snapshot(metadata()).topics().stream()

@@ -1,11 +1,11 @@
 package io.regent.admin.controller;
 
 import com.google.common.collect.Lists;
-import io.regent.admin.health.HealthReports;
 import io.regent.admin.health.IncidentText;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.TextTable;
+import io.regent.admin.reading.NodeReport;
 import io.regent.controller.port.SilenceReports;
 import io.regent.controller.zk.store.ClusterReader;
 import io.regent.metadata.BrokerRegistration;
@@ -26,7 +26,8 @@ public record ControllerStatus(Optional<Holder> holder, List<Contender> nodes) {
         List<BrokerRegistration> registered = Stream.concat(members.brokers().stream(), members.controllers().stream())
                 .sorted(Comparator.comparingInt(BrokerRegistration::id))
                 .toList();
-        var reports = cluster.queries(registered).once(HealthReports::read);
+        var reports =
+                cluster.queries(registered).once(node -> NodeReport.read(node).health());
         SilenceReports silence = cluster.silenceReports();
         Optional<Holder> holder =
                 Holder.of(cluster.await(RetriedCall.call(cluster.session(), handle -> handle.readAll(Holder.PATHS))));

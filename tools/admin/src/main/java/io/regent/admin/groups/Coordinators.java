@@ -6,6 +6,7 @@ import com.google.common.collect.SetMultimap;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.reading.CoordinatorReading;
+import io.regent.common.CoordinatorPartition;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import org.apache.kafka.common.requests.MetadataResponse.TopicMetadata;
-import org.apache.kafka.common.utils.Utils;
 
 /** Makes sure that the brokers' lists can be believed if they lack a group. Stateless. */
 final class Coordinators {
@@ -78,8 +78,8 @@ final class Coordinators {
         for (PartitionMetadata partition : offsets.partitionMetadata()) {
             if (partition.leaderId.isEmpty()
                     && partition.partition()
-                            == Utils.abs(group.hashCode())
-                                    % offsets.partitionMetadata().size()) {
+                            == CoordinatorPartition.of(
+                                    group, offsets.partitionMetadata().size())) {
                 throw new CommandFailure("cannot " + action + ": " + partition.topicPartition
                         + ", which would store it, has no leader; see: "
                         + cluster.destination().suggest("health"));

@@ -1,17 +1,18 @@
 package io.regent.admin.groups;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.reading.CommandAccess;
 import io.regent.admin.reading.CoordinatorGroups;
-import io.regent.admin.reading.CoordinatorReading;
-import io.regent.admin.reading.GroupOffsets;
+import io.regent.admin.reading.GroupListing;
+import io.regent.admin.reading.GroupListing.Listed;
 import io.regent.admin.topics.OffsetReader;
 import io.regent.broker.group.outline.CoordinatorClient;
 import io.regent.broker.metadata.MetadataSnapshot;
-import io.regent.broker.metadata.TopicMetadata;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +38,6 @@ public final class GroupReader {
 
     private static final Errors DENIED = Errors.GROUP_AUTHORIZATION_FAILED;
 
-    private record Located(GroupOffsets offsets, int coordinator) {}
-
-    private record Described(Map<String, Located> groups, Set<String> denied) {}
-
     private GroupReader() {}
 
     /**
@@ -51,16 +48,16 @@ public final class GroupReader {
      */
     public static List<GroupReport> read(ClusterClient cluster, List<String> names, Consumer<String> warnings) {
         MetadataSnapshot now = ClusterClient.snapshot(cluster.metadata());
-        List<Located> selected = names.isEmpty() ? all(cluster, now, warnings) : named(cluster, now, names);
+        List<Listed> selected = names.isEmpty() ? all(cluster, now, warnings) : named(cluster, now, names);
         // Read after the commits, which a consumer could otherwise have moved beyond the ends.
         var logs = OffsetReader.logs(
                 cluster,
                 selected.stream()
-                        .flatMap(each -> each.offsets().topics(now))
+                        .flatMap(each -> each.offsets().orElseThrow().topics(now))
                         .distinct()
                         .toList());
         return selected.stream()
-                .map(each -> GroupReport.of(each.offsets(), each.coordinator(), now, logs))
+                .map(each -> GroupReport.of(each.offsets().orElseThrow(), each.coordinator(), now, logs))
                 .toList();
     }
 
@@ -92,12 +89,6 @@ public final class GroupReader {
                 .isEmpty();
     }
 
-    private static boolean lacksCoordinators(MetadataSnapshot metadata) {
-        return metadata.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
-                .flatMap(TopicMetadata::partitions)
-                .anyMatch(partition -> !partition.hasLeader());
-    }
-
     private static Set<String> names(ClusterClient cluster) {
         return cluster.askAll(GroupReader::list, "list the groups").values().stream()
                 .flatMap(List::stream)
@@ -111,31 +102,27 @@ public final class GroupReader {
         return listed.groups();
     }
 
-    private static List<Located> all(ClusterClient cluster, MetadataSnapshot now, Consumer<String> warnings) {
-        var reading = CoordinatorReading.ofAll(
-                cluster, Topic.GROUP_METADATA_TOPIC_NAME, () -> describe(cluster, now, List.of()));
+    private static List<Listed> all(ClusterClient cluster, MetadataSnapshot now, Consumer<String> warnings) {
+        GroupListing listing = GroupListing.read(new CommandAccess(cluster), leaders -> ask(cluster, now, List.of()));
+        List<Listed> readable = readable(listing.groups());
         // With DESCRIBE on the cluster, a user may list all groups.
-        Set<String> denied = reading.value().denied();
-        if (!denied.isEmpty()) {
-            warnings.accept("leaving out " + Units.count(denied.size(), "group") + " that this user may not describe");
+        int denied = listing.groups().size() - readable.size();
+        if (denied > 0) {
+            warnings.accept("leaving out " + Units.count(denied, "group") + " that this user may not describe");
         }
-        // A coordinator that has just died is still a leader in the first metadata.
-        if (lacksCoordinators(now) || lacksCoordinators(ClusterClient.snapshot(cluster.metadata()))) {
-            warnings.accept("some groups may be missing, since partitions of " + Topic.GROUP_METADATA_TOPIC_NAME
-                    + " have no leader");
-        } else if (!reading.isSteady()) {
-            warnings.accept("some groups may be missing, since their coordinators are moving");
-        }
-        return List.copyOf(reading.value().groups().values());
+        listing.gap().ifPresent(gap -> warnings.accept("some groups may be missing, since " + gap.reason()));
+        return readable;
     }
 
-    private static List<Located> named(ClusterClient cluster, MetadataSnapshot now, List<String> names) {
-        Map<String, Located> groups =
-                new TreeMap<>(describe(cluster, now, names).groups());
+    private static List<Listed> readable(List<Listed> groups) {
+        return groups.stream().filter(group -> group.offsets().isPresent()).toList();
+    }
+
+    private static List<Listed> named(ClusterClient cluster, MetadataSnapshot now, List<String> names) {
+        Map<String, Listed> groups = new TreeMap<>(describe(cluster, now, names));
         List<String> unlisted = without(names, groups.keySet());
         if (!unlisted.isEmpty()) {
-            groups.putAll(Coordinators.whileServing(cluster, unlisted, () -> describe(cluster, now, unlisted))
-                    .groups());
+            groups.putAll(Coordinators.whileServing(cluster, unlisted, () -> describe(cluster, now, unlisted)));
         }
         for (String name : unlisted) {
             if (!groups.containsKey(name)) {
@@ -155,15 +142,13 @@ public final class GroupReader {
     /**
      * Asks all brokers, since looking up the coordinator of an unknown group makes them create the topic of offsets.
      */
-    private static Described describe(ClusterClient cluster, MetadataSnapshot now, List<String> names) {
-        Map<String, Located> groups = new TreeMap<>();
-        Set<String> denied = new TreeSet<>();
-        cluster.askAll(broker -> describeOn(broker, Set.copyOf(names), now::contains), "describe the groups")
-                .forEach((broker, own) -> {
-                    denied.addAll(own.failed().keySet());
-                    own.groups().forEach(each -> groups.put(each.group().id(), new Located(each, broker)));
-                });
-        return new Described(groups, denied);
+    private static Map<Integer, CoordinatorGroups> ask(
+            ClusterClient cluster, MetadataSnapshot now, List<String> names) {
+        return cluster.askAll(broker -> describeOn(broker, Set.copyOf(names), now::contains), "describe the groups");
+    }
+
+    private static Map<String, Listed> describe(ClusterClient cluster, MetadataSnapshot now, List<String> names) {
+        return Maps.uniqueIndex(readable(GroupListing.merge(now, ask(cluster, now, names))), Listed::id);
     }
 
     /** Fails on any error but a denial. */

@@ -6,6 +6,7 @@ import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.Contact;
 import io.regent.admin.reading.Disks;
 import io.regent.admin.reading.LeaderOffsets;
+import io.regent.admin.reading.LogDir;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -41,11 +42,10 @@ record BrokerDetails(Node broker, ClientSettings settings) {
     }
 
     /** The log directories, without the sizes of their logs. */
-    CompletableFuture<List<Disks.Directory>> directories() {
+    CompletableFuture<List<LogDir>> directories() {
         return start(
                 List.of(),
-                contact -> Disks.read(contact.probe(), Optional.of(List.of()), true)
-                        .directories());
+                contact -> Disks.read(contact.probe(), Optional.of(List.of())).directories());
     }
 
     /** The replicas that reassignments are adding. The broker must be the one that metadata names as controller. */

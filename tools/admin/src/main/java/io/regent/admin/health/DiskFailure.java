@@ -2,7 +2,7 @@ package io.regent.admin.health;
 
 import com.google.common.collect.ImmutableMap;
 import io.regent.admin.common.Units;
-import io.regent.admin.reading.Disks;
+import io.regent.admin.reading.LogDir;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.common.HealthFinding;
 import java.util.List;
@@ -23,12 +23,9 @@ public record DiskFailure(int broker, List<String> paths, long offlineReplicas) 
      * @param directories empty if unknown. Only then do offline replicas decide, since a broker that is shutting down
      *     has them too
      */
-    public static Optional<DiskFailure> of(
-            int broker, List<Disks.Directory> directories, List<PartitionMetadata> partitions) {
-        List<String> failed = directories.stream()
-                .filter(Disks.Directory::hasFailed)
-                .map(Disks.Directory::path)
-                .toList();
+    public static Optional<DiskFailure> of(int broker, List<LogDir> directories, List<PartitionMetadata> partitions) {
+        List<String> failed =
+                directories.stream().filter(LogDir::hasFailed).map(LogDir::path).toList();
         long offline = partitions.stream()
                 .filter(partition -> partition.offlineReplicas().contains(broker))
                 .count();

@@ -4,6 +4,7 @@ import io.regent.admin.connect.Background;
 import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.output.Document;
+import io.regent.admin.reading.NodeReport;
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.health.FollowerDelays;
 import io.regent.common.HealthFinding;
@@ -19,8 +20,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -76,13 +75,8 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
     public static HealthReport read(String address, ClientSettings settings, Duration timeout) throws IOException {
         try (BrokerProbe probe = BrokerProbe.connect(
                 Utils.getHost(address), Utils.getPort(address), settings, (int) timeout.toMillis())) {
-            return read(probe);
+            return NodeReport.read(probe).health();
         }
-    }
-
-    public static HealthReport read(BrokerProbe probe) throws IOException {
-        ApiVersionsRequest request = HealthReport.request();
-        return HealthReport.in(((ApiVersionsResponse) probe.send(request.apiKey(), request.version(), request)).data());
     }
 
     /** Waits for the reports, and returns a finding for each stalled broker. */

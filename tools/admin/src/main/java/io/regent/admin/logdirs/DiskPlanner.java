@@ -1,6 +1,7 @@
 package io.regent.admin.logdirs;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.reading.LogDir;
 import io.regent.admin.topics.Selection;
 import io.regent.broker.log.disk.DiskSpace;
 import io.regent.metadata.BrokerDisks.Volume;
@@ -126,7 +127,7 @@ public final class DiskPlanner {
         Directory(LogDir dir, List<LogDir> disk) {
             path = dir.path();
             pathsOnDisk = disk.stream().map(LogDir::path).toList();
-            dir.replicas().forEach((partition, bytes) -> movable.add(new Replica(partition, bytes)));
+            dir.sortedSizes().forEach((partition, bytes) -> movable.add(new Replica(partition, bytes)));
             logBytes = dir.bytes();
             // Disks of unknown size count as equal and unlimited.
             Optional<Volume> volume = dir.volume();

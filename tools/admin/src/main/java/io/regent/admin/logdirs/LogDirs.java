@@ -1,6 +1,7 @@
 package io.regent.admin.logdirs;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.reading.LogDir;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +28,10 @@ public record LogDirs(int broker, List<LogDir> all) {
     /** Returns empty if no online directory holds a replica of the partition. */
     public Optional<DiskMove> move(TopicPartition partition, String to) {
         return all.stream()
-                .filter(dir -> dir.replicas().containsKey(partition))
+                .filter(dir -> dir.size(partition).isPresent())
                 .findFirst()
-                .map(dir ->
-                        new DiskMove(partition, dir.path(), to, dir.replicas().get(partition)));
+                .map(dir -> new DiskMove(
+                        partition, dir.path(), to, dir.size(partition).orElseThrow()));
     }
 
     /** The directory to which a replica is moving. */
@@ -47,7 +48,7 @@ public record LogDirs(int broker, List<LogDir> all) {
 
     /** Whether the replica is in the move's destination, and is not moving elsewhere. */
     public boolean isComplete(DiskMove move) {
-        return named(move.to()).replicas().containsKey(move.partition())
+        return named(move.to()).size(move.partition()).isPresent()
                 && destinationOf(move.partition()).isEmpty();
     }
 

@@ -69,7 +69,7 @@ public final class BrokerQueries {
     }
 
     Responses<Disks> disks() {
-        return query(Right.DESCRIBE_CLUSTER, id -> broker -> Disks.read(broker, Optional.empty(), true));
+        return query(Right.DESCRIBE_CLUSTER, id -> broker -> Disks.read(broker, Optional.empty()));
     }
 
     /** The brokers that are known to apply {@code min.insync.replicas} even to a partition with fewer replicas. */

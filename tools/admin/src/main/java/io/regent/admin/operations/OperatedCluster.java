@@ -248,8 +248,7 @@ public final class OperatedCluster implements AutoCloseable {
                 .disks()
                 .values()
                 .forEach((id, disks) -> {
-                    if (disks.directories().stream()
-                            .anyMatch(each -> each.problem().isPresent())) {
+                    if (disks.directories().stream().anyMatch(each -> !each.isOnline())) {
                         editor.putOfflineReplicas(
                                 id,
                                 Sets.difference(suspects.get(id), disks.sizes().keySet()));

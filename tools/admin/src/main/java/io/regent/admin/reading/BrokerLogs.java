@@ -1,6 +1,5 @@
 package io.regent.admin.reading;
 
-import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +17,12 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  */
 record BrokerLogs(Optional<Disks> disks, LeaderOffsets starts, LeaderOffsets ends) {
 
-    /**
-     * @param led the partitions that it leads
-     * @param storesReplicas whether it must have a log directory; a controller-only node has none
-     */
-    static BrokerLogs read(BrokerCalls.Peer broker, List<TopicPartition> led, boolean storesReplicas)
-            throws IOException {
+    /** @param led the partitions that it leads */
+    static BrokerLogs read(BrokerCalls.Peer broker, List<TopicPartition> led) throws IOException {
         LeaderOffsets starts = LeaderOffsets.read(broker, led, ListOffsetsRequest.EARLIEST_TIMESTAMP);
         LeaderOffsets ends = LeaderOffsets.read(broker, led, ListOffsetsRequest.LATEST_TIMESTAMP);
         try {
-            return new BrokerLogs(Optional.of(Disks.read(broker, Optional.empty(), storesReplicas)), starts, ends);
+            return new BrokerLogs(Optional.of(Disks.read(broker, Optional.empty())), starts, ends);
         } catch (ApiException refused) {
             return new BrokerLogs(Optional.empty(), starts, ends);
         }
@@ -35,9 +30,7 @@ record BrokerLogs(Optional<Disks> disks, LeaderOffsets starts, LeaderOffsets end
 
     /** Empty if the broker does not report that replica: it is offline, or not created yet. */
     OptionalLong size(TopicPartition partition) {
-        return disks.map(found -> found.sizes().get(new PartitionId(partition.topic(), partition.partition())))
-                .map(OptionalLong::of)
-                .orElse(OptionalLong.empty());
+        return disks.map(found -> found.size(partition)).orElse(OptionalLong.empty());
     }
 
     Logs.OfPartition asLeader(TopicPartition partition) {

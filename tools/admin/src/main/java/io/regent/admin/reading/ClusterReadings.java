@@ -2,11 +2,9 @@ package io.regent.admin.reading;
 
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
-import io.regent.broker.metadata.MetadataSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
@@ -91,15 +89,10 @@ public final class ClusterReadings implements AutoCloseable {
      * known.
      */
     public Optional<Groups> ownGroups() {
-        Optional<Groups> read = ownGroups.getOrLast().map(Reading.Sample::value);
-        MetadataSnapshot now = node.metadata().current();
-        OptionalInt self = OptionalInt.of(node.brokerId());
-        return read.map(found -> new Groups(
-                found.all().stream()
-                        .filter(group ->
-                                GroupSource.coordinator(now, group.id()).equals(self))
-                        .toList(),
-                found.problems()));
+        return ownGroups
+                .getOrLast()
+                .map(read -> read.value()
+                        .coordinatedBy(node.brokerId(), node.metadata().current()));
     }
 
     @Override

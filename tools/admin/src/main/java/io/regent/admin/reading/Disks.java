@@ -6,12 +6,15 @@ import io.regent.metadata.BrokerDisks;
 import io.regent.metadata.PartitionId;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
@@ -20,61 +23,87 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 /**
  * What one broker reports of its log directories. Immutable.
  *
- * @param directories by path
- * @param sizes in bytes, of the replicas that are online
+ * @param directories by path; empty for a controller-only node
  */
-public record Disks(List<Directory> directories, Map<PartitionId, Long> sizes) {
-    /**
-     * @param bytes of the logs in it
-     * @param volume its file system, which Kafka reports from 3.3 on
-     */
-    public record Directory(String path, Errors error, OptionalLong bytes, Optional<BrokerDisks.Volume> volume) {
-        public boolean hasFailed() {
-            return error == Errors.KAFKA_STORAGE_ERROR;
+public record Disks(List<LogDir> directories) {
+    /** A request that remembers the version in which it was sent, since that decides what an empty response means. */
+    private static final class Query extends DescribeLogDirsRequest.Builder {
+        private static final short FIRST_WITH_ERROR = 3;
+
+        private short sentVersion;
+
+        Query(Optional<List<PartitionId>> measured) {
+            super(LogDirsFormat.request(measured));
         }
 
-        /** Why it cannot be used. */
-        public Optional<String> problem() {
-            return error == Errors.NONE
-                    ? Optional.empty()
-                    : Optional.of(hasFailed() ? "offline after a disk error" : error.name());
+        @Override
+        public DescribeLogDirsRequest build(short version) {
+            sentVersion = version;
+            return super.build(version);
+        }
+
+        Errors errorOf(DescribeLogDirsResponseData response) {
+            return sentVersion >= FIRST_WITH_ERROR
+                    ? Errors.forCode(response.errorCode())
+                    : LogDirsFormat.errorOf(response);
         }
     }
 
     /**
+     * Asks a broker for its log directories.
+     *
      * @param measured the partitions whose sizes are wanted; empty for all
-     * @param hasLogs whether the node must have a log directory; a controller-only node has none
      * @throws ApiException if the broker refuses
      */
-    public static Disks read(Connection broker, Optional<List<PartitionId>> measured, boolean hasLogs)
-            throws IOException {
-        var request = new DescribeLogDirsRequest.Builder(LogDirsFormat.request(measured));
-        var response = broker.send(request, DescribeLogDirsResponse.class).data();
-        Errors error = hasLogs ? LogDirsFormat.errorOf(response) : Errors.forCode(response.errorCode());
-        error.maybeThrow();
-        var directories = response.results().stream().map(Disks::directory);
-        return new Disks(
-                directories.sorted(Comparator.comparing(Directory::path)).toList(), LogDirsFormat.sizes(response));
+    public static Disks read(Connection broker, Optional<List<PartitionId>> measured) throws IOException {
+        Query query = new Query(measured);
+        var response = broker.send(query, DescribeLogDirsResponse.class).data();
+        query.errorOf(response).maybeThrow();
+        return new Disks(response.results().stream()
+                .map(Disks::directory)
+                .sorted(Comparator.comparing(LogDir::path))
+                .toList());
     }
 
-    private static Directory directory(DescribeLogDirsResult found) {
-        Errors error = Errors.forCode(found.errorCode());
-        if (error != Errors.NONE) {
-            return new Directory(found.logDir(), error, OptionalLong.empty(), Optional.empty());
+    private static LogDir directory(DescribeLogDirsResult found) {
+        Map<PartitionId, Long> sizes = new HashMap<>();
+        Map<TopicPartition, Long> copies = new TreeMap<>(LogDir.BY_NAME);
+        for (var topic : found.topics()) {
+            for (var log : topic.partitions()) {
+                if (log.isFutureKey()) {
+                    copies.put(new TopicPartition(topic.name(), log.partitionIndex()), log.partitionSize());
+                } else {
+                    sizes.put(new PartitionId(topic.name(), log.partitionIndex()), log.partitionSize());
+                }
+            }
         }
-        long bytes = found.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .mapToLong(DescribeLogDirsPartition::partitionSize)
-                .sum();
         var volume = Optional.of(new BrokerDisks.Volume(found.totalBytes(), found.usableBytes()))
                 .filter(known -> known.totalBytes() > 0);
-        return new Directory(found.logDir(), error, OptionalLong.of(bytes), volume);
+        return new LogDir(found.logDir(), Errors.forCode(found.errorCode()), volume, sizes, copies);
+    }
+
+    /** The size of a replica in bytes; empty if no online directory holds it. */
+    OptionalLong size(TopicPartition partition) {
+        for (LogDir directory : directories) {
+            OptionalLong bytes = directory.size(partition);
+            if (bytes.isPresent()) {
+                return bytes;
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    /** Collects the sizes in bytes of all replicas that are online. */
+    public Map<PartitionId, Long> sizes() {
+        Map<PartitionId, Long> sizes = new HashMap<>();
+        directories.forEach(directory -> sizes.putAll(directory.sizes()));
+        return sizes;
     }
 
     /** What the planner, which the controller shares, needs of them. */
     public BrokerDisks forPlanner() {
         return new BrokerDisks(
-                sizes,
+                sizes(),
                 directories.stream().flatMap(each -> each.volume().stream()).toList());
     }
 }

@@ -6,18 +6,15 @@ import io.regent.admin.reading.BrokerCalls.Question;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -25,13 +22,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.utils.Utils;
 
 /**
- * Reads groups from their coordinators, and then the end offsets of their partitions from the leaders, each partition
+ * Reads a {@link GroupListing}, and then the end offsets of the groups' partitions from the leaders, each partition
  * once.
  */
 final class GroupSource implements Reading.Source<Groups> {
+    private static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
     private static final Comparator<Group> LARGEST_LAG_FIRST =
             Comparator.comparingLong((Group group) -> -group.lag().orElse(-1)).thenComparing(Group::id);
 
@@ -54,15 +51,6 @@ final class GroupSource implements Reading.Source<Groups> {
         this.wanted = wanted;
     }
 
-    /** The broker that coordinates a group; empty if there is none. */
-    static OptionalInt coordinator(MetadataSnapshot now, String group) {
-        return now.topic(Topic.GROUP_METADATA_TOPIC_NAME)
-                .flatMap(offsets -> offsets.partition(Utils.abs(group.hashCode()) % offsets.partitionCount()))
-                .filter(state -> now.isAlive(state.leader()))
-                .map(state -> OptionalInt.of(state.leader()))
-                .orElse(OptionalInt.empty());
-    }
-
     @Override
     public Optional<Groups> read() throws InterruptedException {
         Optional<VisibleMetadata> layout = layouts.get();
@@ -70,59 +58,64 @@ final class GroupSource implements Reading.Source<Groups> {
     }
 
     private Groups read(VisibleMetadata layout) throws InterruptedException {
-        MetadataSnapshot now = layout.snapshot();
+        var cluster = new NodeAccess(() -> layouts.get().orElse(layout).snapshot(), brokers, wanted);
+        Attempts attempts = new Attempts(cluster);
+        GroupListing listing = GroupListing.read(cluster, attempts::ask);
+        MetadataSnapshot now = listing.metadata();
         Set<String> problems = new LinkedHashSet<>(layout.problems());
-        SortedMap<Integer, CoordinatorGroups> answers = brokers.ask(
-                new Question<>("groups", 0, broker -> CoordinatorGroups.read(broker, group -> true, now::contains)),
-                now,
-                coordinators(now, problems),
-                problems);
-        answers.forEach((broker, answer) -> problems.addAll(answer.problems(broker)));
+        listing.gap().map(Groups::problem).ifPresent(problems::add);
+        problems.addAll(attempts.problems);
         // The ends are read after the committed offsets, which a consumer could otherwise have moved beyond them.
-        Table<String, Integer, Long> ends = ends(now, answers.values(), problems);
-        Map<String, Group> groups = new HashMap<>();
-        // While a group moves, two brokers may list it.
-        Consumer<Group> add = group -> groups.merge(
-                group.id(),
-                group,
-                (first, next) -> coordinator(now, next.id()).equals(OptionalInt.of(next.coordinator())) ? next : first);
-        answers.forEach((broker, answer) -> {
-            answer.failed().keySet().forEach(id -> add.accept(new Group(id, broker, Optional.empty())));
-            for (GroupOffsets each : answer.groups()) {
-                add.accept(new Group(each.group().id(), broker, Optional.of(details(now, each, ends))));
-            }
-        });
-        Optional<Group> readable = groups.values().stream()
-                .filter(group -> group.details().isPresent())
-                .findFirst();
-        if (!answers.isEmpty()) {
+        Table<String, Integer, Long> ends = ends(now, listing, problems);
+        List<Group> groups = listing.groups().stream()
+                .map(each -> new Group(
+                        each.id(), each.coordinator(), each.offsets().map(found -> details(now, found, ends))))
+                .sorted(LARGEST_LAG_FIRST)
+                .toList();
+        Optional<Group> readable =
+                groups.stream().filter(group -> group.details().isPresent()).findFirst();
+        if (!attempts.responders.isEmpty()) {
             rights.check(
                     now,
-                    readable.map(Group::coordinator).orElse(answers.firstKey()),
+                    readable.map(Group::coordinator).orElse(Collections.min(attempts.responders)),
                     readable.map(Group::id),
                     problems);
         }
-        return new Groups(groups.values().stream().sorted(LARGEST_LAG_FIRST).toList(), List.copyOf(problems));
+        Set<Integer> partitions =
+                cluster.partitions(now, TOPIC).map(PartitionMetadata::partition).collect(Collectors.toSet());
+        return new Groups(groups, List.copyOf(problems), partitions);
     }
 
-    private Set<Integer> coordinators(MetadataSnapshot now, Set<String> problems) {
-        Set<Integer> leaders = now.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
-                .flatMap(TopicMetadata::partitions)
-                .map(PartitionMetadata::leader)
-                .filter(wanted::test)
-                .collect(Collectors.toCollection(TreeSet::new));
-        if (leaders.removeIf(leader -> !now.isAlive(leader))) {
-            problems.add("Groups may be missing: partitions of " + Topic.GROUP_METADATA_TOPIC_NAME + " have no leader");
+    /** Asks the live coordinators for their lists, and remembers how the last attempt went. */
+    private static final class Attempts {
+        private final NodeAccess cluster;
+        private final List<String> problems = new ArrayList<>();
+        private Set<Integer> responders = Set.of();
+
+        Attempts(NodeAccess cluster) {
+            this.cluster = cluster;
         }
-        return leaders;
+
+        Map<Integer, CoordinatorGroups> ask(MetadataSnapshot now) {
+            Set<Integer> coordinators = cluster.partitions(now, TOPIC)
+                    .map(PartitionMetadata::leader)
+                    .filter(now::isAlive)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            Question<CoordinatorGroups> question =
+                    new Question<>("groups", 0, broker -> CoordinatorGroups.read(broker, group -> true, now::contains));
+            problems.clear();
+            var lists = cluster.ask(question, now, coordinators, problems);
+            lists.forEach((broker, list) -> problems.addAll(list.problems(broker)));
+            responders = lists.keySet();
+            return lists;
+        }
     }
 
-    private Table<String, Integer, Long> ends(
-            MetadataSnapshot now, Collection<CoordinatorGroups> answers, Set<String> problems)
+    private Table<String, Integer, Long> ends(MetadataSnapshot now, GroupListing listing, Set<String> problems)
             throws InterruptedException {
         Table<String, Integer, TopicPartition> partitions = HashBasedTable.create();
-        answers.stream()
-                .flatMap(answer -> answer.groups().stream())
+        listing.groups().stream()
+                .flatMap(group -> group.offsets().stream())
                 .flatMap(GroupOffsets::partitions)
                 .filter(now::contains)
                 .forEach(partition -> partitions.put(partition.topic(), partition.partition(), partition));

@@ -47,10 +47,13 @@ final class LogSource implements Reading.Source<Logs> {
         long atMs = clockMs.getAsLong();
         Set<String> problems = new LinkedHashSet<>(layout.problems());
         Map<Integer, BrokerLogs> answers = ask(now, problems);
-        Map<Integer, List<Disks.Directory>> disks = new HashMap<>();
+        Map<Integer, List<LogDir.Summary>> disks = new HashMap<>();
         answers.forEach((broker, answer) -> {
             problems.addAll(answer.problems(broker));
-            answer.disks().ifPresent(found -> disks.put(broker, found.directories()));
+            answer.disks()
+                    .ifPresent(found -> disks.put(
+                            broker,
+                            found.directories().stream().map(LogDir::summary).toList()));
         });
         Map<String, Logs.OfTopic> topics = new HashMap<>();
         Map<String, TopicRates> nextRates = new HashMap<>();
@@ -85,10 +88,7 @@ final class LogSource implements Reading.Source<Logs> {
         Question<BrokerLogs> question = new Question<>(
                 "logs",
                 now.partitionCount(),
-                broker -> BrokerLogs.read(
-                        broker,
-                        led.getOrDefault(broker.node().id(), List.of()),
-                        storing.contains(broker.node().id())));
+                broker -> BrokerLogs.read(broker, led.getOrDefault(broker.node().id(), List.of())));
         return brokers.ask(
                 question,
                 now,

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
  * @param disks the log directories of the brokers that reported them, by broker id
  * @param problems a sentence for each reason why values are missing
  */
-public record Logs(Map<String, OfTopic> topics, Map<Integer, List<Disks.Directory>> disks, List<String> problems) {
+public record Logs(Map<String, OfTopic> topics, Map<Integer, List<LogDir.Summary>> disks, List<String> problems) {
 
     /**
      * The sums over a topic's partitions; each is known only if all its parts are.

@@ -1,6 +1,7 @@
 package io.regent.admin.reading;
 
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -106,7 +107,7 @@ public final class Reading<T> {
         Optional<T> value = Optional.empty();
         try {
             value = source.read();
-        } catch (InterruptedException | RejectedExecutionException e) {
+        } catch (InterruptedException | CancellationException | RejectedExecutionException e) {
             LOG.debug("Abandoned a reading of the brokers, since the admin endpoint is closing", e);
             source.release();
         } catch (RuntimeException e) {

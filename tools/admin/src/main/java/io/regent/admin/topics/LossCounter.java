@@ -116,9 +116,8 @@ public final class LossCounter {
         List<PartitionId> ids = wanted.stream()
                 .map(each -> new PartitionId(each.topic(), each.partition()))
                 .toList();
-        var brokers = cluster.askAll(
-                broker -> Disks.read(broker, Optional.of(ids), /* hasLogs= */ false),
-                "read the sizes of the partitions");
+        var brokers =
+                cluster.askAll(broker -> Disks.read(broker, Optional.of(ids)), "read the sizes of the partitions");
         Map<TopicPartition, Long> sizes = new HashMap<>();
         for (Disks disks : brokers.values()) {
             disks.sizes()

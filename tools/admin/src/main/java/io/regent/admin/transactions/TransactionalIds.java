@@ -2,8 +2,10 @@ package io.regent.admin.transactions;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.reading.CommandAccess;
 import io.regent.admin.reading.CoordinatorReading;
 import io.regent.broker.metadata.PartitionMetadata;
+import io.regent.common.CoordinatorPartition;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +17,6 @@ import java.util.TreeSet;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * The transactional ids that the coordinators list. Brokers silently omit the ids that have no coordinator at the
@@ -30,7 +31,7 @@ public record TransactionalIds(List<Listed> ids, List<String> gaps) {
 
     /** @param producerIds the producers whose ids are wanted; empty for all */
     public static TransactionalIds read(ClusterClient cluster, Set<Long> producerIds) {
-        var reading = CoordinatorReading.ofAll(cluster, TOPIC, () -> list(cluster, producerIds));
+        var reading = CoordinatorReading.ofAll(new CommandAccess(cluster), TOPIC, () -> list(cluster, producerIds));
         List<String> gaps = new ArrayList<>(reading.value().gaps());
         HiddenIds.reason(cluster).ifPresent(gaps::add);
         if (!reading.isSteady()) {
@@ -74,9 +75,10 @@ public record TransactionalIds(List<Listed> ids, List<String> gaps) {
 
     /** Kafka's former coordinator may still list an id for a moment after it has moved. */
     private static boolean isFromLeader(Listed id, List<PartitionMetadata> partitions) {
-        int hash = Utils.abs(id.listing().transactionalId().hashCode());
+        String name = id.listing().transactionalId();
         return partitions.stream()
-                .anyMatch(each -> each.partition() == hash % partitions.size() && each.leader() == id.coordinator());
+                .anyMatch(each -> each.partition() == CoordinatorPartition.of(name, partitions.size())
+                        && each.leader() == id.coordinator());
     }
 
     /** The partitions of the coordinators' topic; empty if they cannot be read. */

@@ -3,7 +3,9 @@ package io.regent.admin.logdirs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.admin.reading.LogDir;
 import io.regent.metadata.BrokerDisks.Volume;
+import io.regent.metadata.PartitionId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** Sizes are in megabytes. Each directory holds a topic of its own name. */
@@ -18,11 +21,11 @@ class DiskPlannerTest {
     private static final long MB = 1_000_000;
 
     private static LogDir dir(String path, long total, long free, long... sizes) {
-        Map<TopicPartition, Long> replicas = new HashMap<>();
-        LongStream.of(sizes).forEach(size -> replicas.put(new TopicPartition(path, replicas.size()), size * MB));
+        Map<PartitionId, Long> replicas = new HashMap<>();
+        LongStream.of(sizes).forEach(size -> replicas.put(new PartitionId(path, replicas.size()), size * MB));
         return new LogDir(
                 path,
-                true,
+                Errors.NONE,
                 total == 0 ? Optional.empty() : Optional.of(new Volume(total * MB, free * MB)),
                 replicas,
                 Map.of());
@@ -65,8 +68,10 @@ class DiskPlannerTest {
             LogDir[] dirs = {dir("a", 0, 0, random.longs(9, 1, 99).toArray()), dir("b", 0, 0), dir("c", 0, 0)};
             var broker = new LogDirs(1, List.of(dirs));
             for (DiskMove move : DiskPlanner.balance(broker)) {
-                broker.named(move.from()).replicas().remove(move.partition());
-                broker.named(move.to()).replicas().put(move.partition(), move.bytes());
+                var id = new PartitionId(
+                        move.partition().topic(), move.partition().partition());
+                broker.named(move.from()).sizes().remove(id);
+                broker.named(move.to()).sizes().put(id, move.bytes());
             }
             assertThat(balance(dirs)).isEmpty();
         }
@@ -87,7 +92,8 @@ class DiskPlannerTest {
     @Test
     void aRunningMoveIsKeptAndNeedsRoomOnlyForItsRest() {
         var moving = new TopicPartition("a", 0);
-        var b = new LogDir("b", true, Optional.of(new Volume(100 * MB, 70 * MB)), Map.of(), Map.of(moving, 30 * MB));
+        var b = new LogDir(
+                "b", Errors.NONE, Optional.of(new Volume(100 * MB, 70 * MB)), Map.of(), Map.of(moving, 30 * MB));
         var dirs = new LogDirs(1, List.of(dir("a", 100, 10, 45, 45), b));
         assertThat(DiskPlanner.balance(dirs)).extracting(DiskMove::partition).containsExactly(moving);
         assertThat(DiskPlanner.missingBytes(dirs, dirs.running())).isZero();
@@ -99,8 +105,9 @@ class DiskPlannerTest {
 
     @Test
     void anOfflineDirectoryIsNamed() {
-        assertThatThrownBy(() ->
-                        balance(dir("a", 100, 10, 45), new LogDir("b", false, Optional.empty(), Map.of(), Map.of())))
+        assertThatThrownBy(() -> balance(
+                        dir("a", 100, 10, 45),
+                        new LogDir("b", Errors.KAFKA_STORAGE_ERROR, Optional.empty(), Map.of(), Map.of())))
                 .hasMessageContaining("b is offline");
     }
 }

@@ -4,13 +4,13 @@ import io.regent.admin.common.CommaList;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
-import io.regent.admin.logdirs.LogDir;
 import io.regent.admin.logdirs.LogDirClient;
 import io.regent.admin.logdirs.LogDirs;
 import io.regent.admin.output.Cells;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.admin.output.TextTable;
+import io.regent.admin.reading.LogDir;
 import io.regent.cli.client.BrokerIds;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
@@ -100,7 +100,7 @@ final class DisksListCommand implements Callable<Integer> {
                         Integer.toString(dirs.broker()),
                         dir.path(),
                         dir.isOnline() ? "online" : "offline",
-                        dir.isOnline() ? Units.number(dir.replicas().size()) : Cells.UNKNOWN,
+                        dir.isOnline() ? Units.number(dir.sizes().size()) : Cells.UNKNOWN,
                         dir.isOnline() ? Units.bytes(dir.bytes()) : Cells.UNKNOWN,
                         dir.volume().map(Volume::usableBytes).map(Units::bytes).orElse(Cells.UNKNOWN),
                         dir.volume().map(Volume::totalBytes).map(Units::bytes).orElse(Cells.UNKNOWN));
@@ -135,7 +135,7 @@ final class DisksListCommand implements Callable<Integer> {
     }
 
     private static Stream<Replica> replicas(LogDirs dirs, LogDir dir) {
-        return dir.replicas().entrySet().stream()
+        return dir.sortedSizes().entrySet().stream()
                 .map(log -> new Replica(log.getKey(), log.getValue(), dirs.destinationOf(log.getKey())))
                 .sorted(Comparator.comparingLong(Replica::bytes).reversed());
     }

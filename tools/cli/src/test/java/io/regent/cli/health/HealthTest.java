@@ -12,7 +12,7 @@ import io.regent.admin.health.DiskFailure;
 import io.regent.admin.health.HealthReports;
 import io.regent.admin.health.Overview.Row;
 import io.regent.admin.health.PartitionHealth;
-import io.regent.admin.reading.Disks;
+import io.regent.admin.reading.LogDir;
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -271,8 +270,7 @@ class HealthTest {
 
     private static ClusterHealth withDirectories(Map<String, Errors> ofSecond, PartitionMetadata partition) {
         var directories = ofSecond.entrySet().stream()
-                .map(each ->
-                        new Disks.Directory(each.getKey(), each.getValue(), OptionalLong.empty(), Optional.empty()))
+                .map(each -> new LogDir(each.getKey(), each.getValue(), Optional.empty(), Map.of(), Map.of()))
                 .toList();
         return new ClusterHealth(
                 Optional.of(1),

@@ -5,7 +5,7 @@ import io.regent.admin.health.Overview;
 import io.regent.admin.health.TopicHealth;
 import io.regent.admin.output.Document;
 import io.regent.admin.reading.ClusterReadings;
-import io.regent.admin.reading.Disks;
+import io.regent.admin.reading.LogDir;
 import io.regent.admin.reading.Logs;
 import io.regent.admin.reading.Reading;
 import io.regent.broker.cluster.insight.BrokerInsight;
@@ -159,7 +159,7 @@ public final class TopicsJson {
                 .with("endOffset", log.end());
     }
 
-    private static Document directory(Disks.Directory directory) {
+    private static Document directory(LogDir.Summary directory) {
         return Document.of("path", directory.path())
                 .with("bytes", directory.bytes())
                 .with("totalBytes", directory.volume().map(volume -> volume.totalBytes()))

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ class GroupLagMetricsTest {
 
     private static String text(Optional<List<Group>> groups) throws IOException {
         Exposition all = new Exposition();
-        GroupLagMetrics.addTo(all, groups.map(known -> new Groups(known, List.of())));
+        GroupLagMetrics.addTo(all, groups.map(known -> new Groups(known, List.of(), Set.of())));
         StringBuilder text = new StringBuilder();
         all.writeTo(text);
         return text.toString();

@@ -6,6 +6,7 @@ import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.common.EssentialThreads;
+import io.regent.common.RegentVersion;
 import io.regent.metadata.Endpoint;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +78,7 @@ public final class BrokerServer {
      */
     public static BrokerServer start(BrokerConfig config, Consumer<String> onThreadDeath) {
         long startNs = System.nanoTime();
+        LOG.info("Starting Regent {} on Java {}", RegentVersion.current(), System.getProperty("java.version"));
         EssentialThreads threads = new EssentialThreads("broker");
         // The result is empty if the start fails. A failed start closes the parts itself.
         CompletableFuture<Optional<BrokerServer>> started = new CompletableFuture<>();

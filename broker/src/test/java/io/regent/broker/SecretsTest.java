@@ -16,6 +16,7 @@ import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.spi.FilterReply;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableList;
+import io.regent.broker.network.RequestLog;
 import io.regent.broker.security.TestCertificates;
 import io.regent.local.LocalAuthority.Identity;
 import java.io.IOException;
@@ -57,6 +58,7 @@ class SecretsTest {
 
     private final Identity identity = TestCertificates.identity(TestCertificates.BROKER);
     private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    private final Logger requests = (Logger) LoggerFactory.getLogger(RequestLog.LOGGER_NAME);
     private final Level level = root.getLevel();
     private final List<Appender<ILoggingEvent>> appenders = ImmutableList.copyOf(root.iteratorForAppenders());
     private final Queue<String> output = new ConcurrentLinkedQueue<>();
@@ -80,11 +82,13 @@ class SecretsTest {
         recorder.start();
         root.addAppender(recorder);
         root.setLevel(Level.TRACE);
+        requests.setLevel(Level.TRACE);
     }
 
     @AfterEach
     void restoreLogging() {
         root.setLevel(level);
+        requests.setLevel(null);
         root.detachAppender(recorder);
         appenders.forEach(root::addAppender);
     }

@@ -2,6 +2,7 @@ package io.regent.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.network.TestClient;
 import io.regent.local.LocalSecurity;
 import io.regent.testing.Tables;
 import io.regent.testing.TestPorts;
@@ -27,8 +28,11 @@ import javax.management.ObjectName;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +92,9 @@ class JmxNamesTest {
                     .atMost(TIMEOUT)
                     .until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
         }
+        try (TestClient old = new TestClient(Utils.getPort(broker.address()))) {
+            old.call(new DescribeLogDirsRequest(new DescribeLogDirsRequestData(), (short) 0), 1);
+        }
     }
 
     /** Of brokers and controllers alone: a name, then the attributes. */
@@ -102,6 +109,7 @@ class JmxNamesTest {
                         .collect(Collectors.joining(","));
                 String bean = name.getCanonicalName()
                         .replaceAll("logDirectory=\"[^\"]*\"", "logDirectory=DIR")
+                        .replaceAll("(clientSoftware\\w+|RegentVersion,.*version)=[^,]*", "$1=ANY")
                         .replaceAll("serial=\\w+", "serial=SERIAL");
                 beans.add(bean + " " + attributes);
             }

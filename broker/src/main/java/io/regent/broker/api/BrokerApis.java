@@ -72,6 +72,7 @@ import io.regent.broker.metadata.DoubtfulLeaders;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.network.usage.ClientReport;
 import io.regent.broker.plugin.Policies;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.broker.replica.control.ReplicaManager;
@@ -187,10 +188,12 @@ public final class BrokerApis implements AutoCloseable {
     }
 
     /** Creates the router with all handlers. */
-    public ApiRouter router(Supplier<HealthReport> health, BooleanSupplier isStandbyBehind) {
+    public ApiRouter router(
+            Supplier<HealthReport> health, Supplier<ClientReport> clients, BooleanSupplier isStandbyBehind) {
         ApiRouter.Builder router = ApiRouter.builder()
                 .features(components.features())
                 .health(health)
+                .clients(clients)
                 .standby(isStandbyBehind);
         registerData(router);
         registerGroups(router);

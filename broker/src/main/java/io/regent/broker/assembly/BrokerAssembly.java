@@ -73,6 +73,7 @@ public final class BrokerAssembly {
      */
     public static RunningNode start(BrokerConfig config, ShutdownStack parts, Consumer<String> fail) {
         LogbackLoggers.warnOfMovedLoggers();
+        LogbackLoggers.quietRequestLog();
         BrokerAssembly assembly = new BrokerAssembly(config, parts, fail);
         try {
             return assembly.start();

@@ -97,7 +97,7 @@ record ServingAssembly(
         LocalControllerNode controller = control.controller();
         var faults = new SimulatedFaults(clock, self.cluster().connection(), server, controller, storage.logs());
         orderShutdown(server, controller, faults);
-        ApiRouter router = apis.router(monitoring::health, coordinators.standby()::isBehind);
+        ApiRouter router = apis.router(monitoring::health, server::clients, coordinators.standby()::isBehind);
         // Register before serving: the controller's requests are checked against the broker epoch.
         RegistrationTag tag = new RegistrationTag(storage.logs().previousBrokerEpoch());
         try {

@@ -1,7 +1,9 @@
 package io.regent.broker.cluster;
 
 import io.regent.broker.metrics.MetricGroup;
+import io.regent.common.RegentVersion;
 import io.regent.zk.client.ZooKeeperSession;
+import java.util.Map;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
@@ -22,6 +24,8 @@ public final class BrokerMetrics implements AutoCloseable {
     public BrokerMetrics(String clusterId, ZooKeeperSession session) {
         server.gauge("BrokerState", () -> state.value());
         server.gauge("ClusterId", () -> clusterId);
+        // The bean app-info keeps Kafka's version, from which tools infer what a broker supports.
+        server.gauge("RegentVersion", () -> 1, Map.of("version", RegentVersion.current()));
         zooKeeper = new ZooKeeperMetrics(session);
         server.gauge(
                 "yammer-metrics-count",

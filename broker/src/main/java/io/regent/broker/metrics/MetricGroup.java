@@ -32,8 +32,12 @@ public final class MetricGroup implements AutoCloseable {
     }
 
     public void gauge(String name, Supplier<?> value) {
-        beans.add(new Bean(name, Map.of()));
-        group.newGauge(name, value);
+        gauge(name, value, Map.of());
+    }
+
+    public void gauge(String name, Supplier<?> value, Map<String, String> tags) {
+        beans.add(new Bean(name, tags));
+        group.newGauge(name, value, tags);
     }
 
     public Meter meter(String name, String eventType, Map<String, String> tags) {

@@ -22,6 +22,8 @@ import io.regent.broker.network.memory.SlowTransfers;
 import io.regent.broker.network.transport.IdleTimeout;
 import io.regent.broker.network.transport.LimitedReads;
 import io.regent.broker.network.transport.ServingLoop;
+import io.regent.broker.network.usage.ConnectionUsage;
+import io.regent.broker.network.usage.UsageRecorder;
 import io.regent.common.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -97,6 +99,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
     private final RequestDecoder decoder;
     private final Dispatchers dispatchers;
     private final RequestMetrics metrics;
+    private final ConnectionUsage usage;
     private final SlowTransfers transfers;
     private final TrafficLimits limits;
     private final Optional<Authorizer> authorizer;
@@ -128,6 +131,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
             RequestDecoder decoder,
             Dispatchers dispatchers,
             RequestMetrics metrics,
+            ConnectionUsage usage,
             SlowTransfers transfers,
             TrafficLimits limits,
             Optional<Authorizer> authorizer,
@@ -136,6 +140,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         this.decoder = decoder;
         this.dispatchers = dispatchers;
         this.metrics = metrics;
+        this.usage = usage;
         this.transfers = transfers;
         this.limits = limits;
         this.authorizer = authorizer;
@@ -330,7 +335,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         if (isOfBroker()) {
             login.brokerRecognized();
         }
-        exchanges.add(new Exchange(this, dispatchers.of(peer.traffic()), memory, request, frame.retain(), body));
+        UsageRecorder recorder = ClientRequests.includes(request, body)
+                ? usage.requestArrived(request, Integer.BYTES + frameBytes)
+                : UsageRecorder.NONE;
+        exchanges.add(
+                new Exchange(this, dispatchers.of(peer.traffic()), memory, request, recorder, frame.retain(), body));
         peer.setActivity(exchanges.activity());
         memory.hold(frameBytes);
         // Restart the idle timer, because the request may have been read long ago and may get no response.
@@ -684,6 +693,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SlowTrans
         countReadAhead();
         discardIncompleteRequest();
         exchanges.clear();
+        usage.close();
         peer.setActivity(PeerActivity.IDLE);
         output.discardIncompleteResponse();
     }

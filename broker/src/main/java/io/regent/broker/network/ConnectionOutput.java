@@ -59,6 +59,7 @@ final class ConnectionOutput {
         context.flush();
         // Update the metrics after the flush, so that the peer does not wait for them.
         unflushed.forEach(metrics::sent);
+        unflushed.forEach(Exchange::logCompletion);
         unflushed.clear();
     }
 }

@@ -2,6 +2,7 @@ package io.regent.broker.network;
 
 import io.netty.buffer.ByteBuf;
 import io.regent.broker.network.memory.RequestMemory;
+import io.regent.broker.network.usage.UsageRecorder;
 import io.regent.broker.plugin.PluginFailure;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -32,6 +33,7 @@ final class Exchange implements Request.Responder {
     private final RequestDispatcher dispatcher;
     private final RequestMemory memory;
     private final RequestContext context;
+    private final UsageRecorder usage;
     private final ByteBuf frame;
     private final int frameBytes;
     private final long receivedNs = System.nanoTime();
@@ -39,6 +41,8 @@ final class Exchange implements Request.Responder {
     private volatile ByteBuffer body;
     private volatile int entries;
     private volatile Request request;
+    /** Set before the handler runs, and so before any thread has a response. */
+    private Optional<RequestLog> log = Optional.empty();
     /** 0 while no thread handles the request. */
     private volatile long handlingStartedNs;
 
@@ -70,12 +74,14 @@ final class Exchange implements Request.Responder {
             RequestDispatcher dispatcher,
             RequestMemory memory,
             RequestContext context,
+            UsageRecorder usage,
             ByteBuf frame,
             ByteBuffer body) {
         this.connection = connection;
         this.dispatcher = dispatcher;
         this.memory = memory;
         this.context = context;
+        this.usage = usage;
         this.frame = frame;
         this.frameBytes = frame.readableBytes();
         this.body = body;
@@ -90,6 +96,8 @@ final class Exchange implements Request.Responder {
         entries = RequestDecoder.check(context, body);
         request = connection.decoder().decode(context, body, this);
         body = null;
+        usage.parsed(context.header);
+        log = RequestLog.begin(this);
         return request;
     }
 
@@ -138,6 +146,10 @@ final class Exchange implements Request.Responder {
             EncodedResponse.logFailure(request.toString(), e);
             disconnect("its response cannot be sent");
             return;
+        }
+        usage.responded(encoded.send().size());
+        if (log.isPresent()) {
+            log.get().responded(responseBody, encoded);
         }
         connection.onEventLoop(() -> {
             response = encoded;
@@ -191,6 +203,11 @@ final class Exchange implements Request.Responder {
     @Override
     public Optional<Authorizer> authorizer() {
         return connection.authorizer();
+    }
+
+    @Override
+    public UsageRecorder usage() {
+        return usage;
     }
 
     /** 0 when the quotas cannot be checked, so that the response is sent anyway. */
@@ -248,6 +265,13 @@ final class Exchange implements Request.Responder {
     /** The first byte of the response is about to be written. */
     void sendingStarted() {
         sendingStartedNs = System.nanoTime();
+    }
+
+    /** Writes the line of the request log, if that is enabled. Called once any response has been written. */
+    void logCompletion() {
+        if (log.isPresent()) {
+            log.get().write(times());
+        }
     }
 
     /** Where the time of this request went. Only when all of the response has been written, or there is none. */

@@ -41,6 +41,18 @@ final class OpenConnections {
             open.remove(channel);
             measured.ifPresent(sensors -> sensors.closed().record());
         });
+        measured.ifPresent(sensors -> countBySoftware(channel, connection.decoder(), sensors.bySoftware()));
+    }
+
+    private static void countBySoftware(Channel channel, RequestDecoder decoder, SoftwareConnections bySoftware) {
+        SoftwareConnections.Counted counted = bySoftware.newConnection(decoder::software);
+        decoder.watchSoftware(counted::update);
+        var unused = channel.closeFuture().addListener(closed -> counted.close());
+    }
+
+    /** Keeps a late registration from leaving a bean behind, once the server has closed. */
+    void stopCountingBySoftware() {
+        metrics.values().forEach(listener -> listener.bySoftware().unregister());
     }
 
     int queuedResponses() {

@@ -15,6 +15,8 @@ enum PeerKind {
     COMMAND(5_000),
     NODE(0);
 
+    static final String PROBE_CLIENT_ID = "regent-probe";
+
     /** How long after its last bytes the connection does not count as idle. */
     final long graceNs;
 
@@ -27,6 +29,6 @@ enum PeerKind {
         if (TrafficClass.isFromBroker(brokerLogin, key, clientId)) {
             return NODE;
         }
-        return "regent".equals(clientId) || "regent-probe".equals(clientId) ? COMMAND : APPLICATION;
+        return "regent".equals(clientId) || PROBE_CLIENT_ID.equals(clientId) ? COMMAND : APPLICATION;
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.broker.network;
 
+import io.regent.broker.network.usage.UsageRecorder;
 import io.regent.broker.protocol.Kafka4Api;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +58,10 @@ public final class Request {
             return Runnable::run;
         }
 
+        default UsageRecorder usage() {
+            return UsageRecorder.NONE;
+        }
+
         default TrafficLimits limits() {
             return TrafficLimits.NONE;
         }
@@ -107,6 +112,11 @@ public final class Request {
     /** What the sender may do. */
     public Access access() {
         return new Access(responder.authorizer(), context);
+    }
+
+    /** Where the handler notes what the client does. */
+    public UsageRecorder usage() {
+        return responder.usage();
     }
 
     /** How many bytes of records the client's quota lets the response have. */
@@ -324,6 +334,11 @@ public final class Request {
         @Override
         public Executor executor() {
             return responder.executor();
+        }
+
+        @Override
+        public UsageRecorder usage() {
+            return responder.usage();
         }
 
         @Override

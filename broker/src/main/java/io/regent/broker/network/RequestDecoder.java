@@ -36,6 +36,7 @@ final class RequestDecoder {
     private volatile KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
     private volatile boolean privileged;
     private volatile ClientInformation client = ClientInformation.EMPTY;
+    private volatile Runnable softwareWatcher = () -> {};
 
     /** @param mayBeBroker called once for each login; see {@link BrokerLogins} */
     RequestDecoder(
@@ -55,7 +56,7 @@ final class RequestDecoder {
     void loggedIn(KafkaPrincipal user, ClientInformation software) {
         principal = user;
         if (client.equals(ClientInformation.EMPTY)) {
-            client = software;
+            setSoftware(software);
         }
         privileged = mayBeBroker.test(contextOf(new RequestHeader(ApiKeys.API_VERSIONS, (short) 0, "", 0)));
     }
@@ -63,6 +64,23 @@ final class RequestDecoder {
     /** Whether the connection may be a broker's. Its requests then have {@code fromPrivilegedListener}. */
     boolean isPrivileged() {
         return privileged;
+    }
+
+    ClientInformation software() {
+        return client;
+    }
+
+    /** Runs the watcher now, and on any thread after each change of {@link #software}. */
+    void watchSoftware(Runnable watcher) {
+        softwareWatcher = watcher;
+        watcher.run();
+    }
+
+    private void setSoftware(ClientInformation software) {
+        if (!software.equals(client)) {
+            client = software;
+            softwareWatcher.run();
+        }
     }
 
     boolean hasTls() {
@@ -137,8 +155,8 @@ final class RequestDecoder {
 
     private void remember(ApiVersionsRequest versions) {
         if (versions.version() >= 3 && versions.isValid()) {
-            client = new ClientInformation(
-                    versions.data().clientSoftwareName(), versions.data().clientSoftwareVersion());
+            setSoftware(new ClientInformation(
+                    versions.data().clientSoftwareName(), versions.data().clientSoftwareVersion()));
         }
     }
 

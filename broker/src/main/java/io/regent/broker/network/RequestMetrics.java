@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -22,10 +23,12 @@ import org.apache.kafka.common.requests.FetchRequest;
  */
 final class RequestMetrics implements AutoCloseable {
     private static final String RATE = "RequestsPerSec";
+    private static final String DEPRECATED_RATE = "DeprecatedRequestsPerSec";
     private static final String ERRORS = "ErrorsPerSec";
 
     private final MetricGroup metrics = new MetricGroup("kafka.network", "RequestMetrics");
     private final MetricGroup channel = new MetricGroup("kafka.network", "RequestChannel");
+    private final SoftwareLabels software = new SoftwareLabels();
 
     /** By the id of the api key. */
     private final Kind[] kinds = new Kind
@@ -86,10 +89,9 @@ final class RequestMetrics implements AutoCloseable {
         if (request == null) {
             return;
         }
-        short version = request.header().apiVersion();
-        kindOf(request).count(version);
+        kindOf(request).count(request);
         if (request.body() instanceof FetchRequest fetch) {
-            senderOf(fetch).count(version);
+            senderOf(fetch).count(request);
         }
     }
 
@@ -115,6 +117,7 @@ final class RequestMetrics implements AutoCloseable {
         private final String name;
         private final AtomicReferenceArray<Meter> byVersion;
         private final Map<Enum<?>, Meter> byError = new ConcurrentHashMap<>();
+        private final Map<DeprecatedUse, Meter> byDeprecatedUse = new ConcurrentHashMap<>();
         private volatile Durations durations;
 
         Kind(String name, ApiKeys key) {
@@ -126,7 +129,8 @@ final class RequestMetrics implements AutoCloseable {
             this.byVersion = new AtomicReferenceArray<>(latestVersion + 1);
         }
 
-        void count(short version) {
+        void count(Request request) {
+            short version = request.header().apiVersion();
             // ApiVersions is answered in any version.
             boolean known = version >= 0 && version < byVersion.length();
             Meter meter = known ? byVersion.get(version) : null;
@@ -137,6 +141,16 @@ final class RequestMetrics implements AutoCloseable {
                 }
             }
             meter.mark();
+            if (request.header().isApiVersionDeprecated()) {
+                var use = new DeprecatedUse(version, software.of(request.context().clientInformation));
+                byDeprecatedUse.computeIfAbsent(use, this::meterOf).mark();
+            }
+        }
+
+        private Meter meterOf(DeprecatedUse use) {
+            Map<String, String> tags = tags(name, "version", String.valueOf(use.version()));
+            tags.putAll(SoftwareLabels.tagsOf(use.software()));
+            return metrics.meter(DEPRECATED_RATE, "requests", tags);
         }
 
         void countErrors(Enum<?> error, int count) {
@@ -155,6 +169,8 @@ final class RequestMetrics implements AutoCloseable {
             return durations;
         }
     }
+
+    private record DeprecatedUse(short version, ClientInformation software) {}
 
     /** In Kafka's order, since exporters match MBean names as text. */
     private static Map<String, String> tags(String request, String key, String value) {

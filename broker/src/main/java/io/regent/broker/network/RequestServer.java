@@ -10,6 +10,9 @@ import io.regent.broker.network.transport.IdleTimeout;
 import io.regent.broker.network.transport.LimitedReads;
 import io.regent.broker.network.transport.OutboundSizeEstimator;
 import io.regent.broker.network.transport.SocketTransport;
+import io.regent.broker.network.usage.ClientReport;
+import io.regent.broker.network.usage.ClientTable;
+import io.regent.broker.network.usage.ConnectionUsage;
 import io.regent.broker.security.tls.TlsContext;
 import io.regent.common.HealthFinding;
 import java.net.InetAddress;
@@ -61,6 +64,7 @@ public final class RequestServer implements AutoCloseable {
     private final ConnectionShedder shedder;
     private final PooledByteBufAllocator allocator;
     private final RequestMetrics metrics = new RequestMetrics();
+    private final ClientTable clients = new ClientTable(System::currentTimeMillis);
     private final IdleMetrics idle = new IdleMetrics();
     private final SlowTransfers transfers;
     private final Map<ListenerName, BoundListener> bound = new ConcurrentHashMap<>();
@@ -196,6 +200,11 @@ public final class RequestServer implements AutoCloseable {
     /** How many connections a listener has now. */
     public int connections(ListenerName listener) {
         return connections.count(listener);
+    }
+
+    /** Lists the clients that have used any listener. Any thread may call it. */
+    public ClientReport.Listing clients() {
+        return clients.listing();
     }
 
     /** Warns if the connections are near their limit. Each line begins with {@code node}. */
@@ -358,6 +367,7 @@ public final class RequestServer implements AutoCloseable {
                     decoder(listener, parts.security(), channel),
                     dispatchers,
                     metrics,
+                    new ConnectionUsage(clients),
                     transfers,
                     limits,
                     authorizer,
@@ -445,6 +455,7 @@ public final class RequestServer implements AutoCloseable {
         }
         bound.values().forEach(BoundListener::close);
         bound.clear();
+        connections.stopCountingBySoftware();
         metrics.close();
         idle.close();
     }

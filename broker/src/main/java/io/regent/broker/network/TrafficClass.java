@@ -1,7 +1,7 @@
 package io.regent.broker.network;
 
+import com.google.common.base.CharMatcher;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestContext;
 
@@ -41,8 +41,7 @@ enum TrafficClass {
 
     static final String HEARTBEAT_CLIENT_ID = "regent-heartbeat";
 
-    /** A controller's client id is its broker id. */
-    private static final Pattern CONTROLLER_CLIENT_ID = Pattern.compile("\\d+");
+    private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
     /** Producers and asynchronous commits send ahead by design; quotas limit them. */
     static TrafficClass of(ApiKeys key, boolean fromBroker, int frameBytes, int sentAhead) {
@@ -74,10 +73,12 @@ enum TrafficClass {
         if (!brokerLogin || key == ApiKeys.PRODUCE) {
             return false;
         }
-        return key.clusterAction
-                || isOfBroker(clientId)
-                || (key == ApiKeys.API_VERSIONS
-                        && CONTROLLER_CLIENT_ID.matcher(clientId).matches());
+        return key.clusterAction || isOfBroker(clientId) || (key == ApiKeys.API_VERSIONS && isOfController(clientId));
+    }
+
+    /** A controller's client id is its broker id. */
+    static boolean isOfController(String clientId) {
+        return !clientId.isEmpty() && DIGITS.matchesAllOf(clientId);
     }
 
     static boolean isHeartbeat(ApiKeys key, String clientId) {

@@ -12,17 +12,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import com.google.common.collect.Sets;
+import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.CapturedLog;
 import io.regent.broker.SaslCluster;
+import io.regent.broker.api.routing.ClientsTag;
+import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.OutgoingSecurity;
+import io.regent.broker.network.usage.ClientReport;
+import io.regent.broker.network.usage.ClientUsage.TopicUse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
@@ -34,10 +48,15 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.AfterAll;
@@ -55,13 +74,14 @@ class AclRequestsTest {
 
     private static SaslCluster cluster;
     private static CuratorFramework zooKeeper;
+    private static BrokerServer broker;
     private static Admin admin;
     private static Admin alice;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         cluster = new SaslCluster(dir);
-        BrokerServer broker = cluster.start(1, Map.of("allow.everyone.if.no.acl.found", "true"));
+        broker = cluster.start(1, Map.of("allow.everyone.if.no.acl.found", "true"));
         zooKeeper = cluster.zooKeeper("");
         admin = cluster.admin(broker);
         alice = cluster.newUser(broker, "alice");
@@ -116,6 +136,65 @@ class AclRequestsTest {
 
         assertThat(admin.deleteAcls(List.of(denial.toFilter())).all().get()).containsExactly(denial);
         assertThat(aliceMayDescribe("payments")).isTrue();
+    }
+
+    private static ClientReport clientsAs(String user) throws Exception {
+        Map<String, Object> login = SaslCluster.asUser(broker, user);
+        BrokerConfig config = BrokerConfig.fromMap(Map.of(
+                "zookeeper.connect", cluster.zooKeeperConnect(),
+                "listeners", "SASL_PLAINTEXT://127.0.0.1:0",
+                "security.inter.broker.protocol", "SASL_PLAINTEXT",
+                "sasl.enabled.mechanisms", "SCRAM-SHA-256",
+                "sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-256",
+                "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config", (String) login.get("sasl.jaas.config")));
+        Node node = new Node(1, "127.0.0.1", Utils.getPort((String) login.get("bootstrap.servers")));
+        ApiVersionsRequest request = ClientsTag.request();
+        var builder = new ApiVersionsRequest.Builder(request.data(), request.version(), request.version());
+        try (OutgoingSecurity security = OutgoingSecurity.of(config);
+                var sender = new BlockingSender("test", security, 60_000, Time.SYSTEM)) {
+            return ClientsTag.in(((ApiVersionsResponse) sender.send(node, builder, BlockingSender.Interruption.NONE)
+                            .responseBody())
+                    .data());
+        }
+    }
+
+    @Test
+    void clientsAreListedOnlyWithARightOnTheClusterAndOnlyWithDescribableTopics() throws Exception {
+        cluster.newUser(broker, "clerk");
+        List<String> topics = List.of("menu", "wages");
+        admin.createTopics(topics.stream()
+                        .map(name -> new NewTopic(name, 1, (short) 1))
+                        .toList())
+                .all()
+                .get();
+        Map<String, Object> login = new HashMap<>(SaslCluster.asUser(broker, "clerk"));
+        login.putAll(Map.of("client.id", "office", "acks", "1", "auto.offset.reset", "earliest"));
+        try (var producer = new KafkaProducer<>(login, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(login, new StringDeserializer(), new StringDeserializer())) {
+            for (String topic : topics) {
+                producer.send(new ProducerRecord<>(topic, "value")).get();
+                consumer.assign(List.of(new TopicPartition(topic, 0)));
+                soon().until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+            }
+        }
+        create(deny("alice", DESCRIBE, topic("wages")));
+
+        try (CapturedLog log = new CapturedLog("kafka.authorizer.logger", Level.INFO)) {
+            assertThat(((ClientReport.Listing) clientsAs("alice")).clients())
+                    .noneMatch(client -> client.identity().clientId().matches("1|broker-.*|regent-.*"))
+                    .filteredOn(client -> client.identity().clientId().equals("office"))
+                    .singleElement()
+                    .satisfies(office -> {
+                        assertThat(office.identity().user()).isEqualTo("User:clerk");
+                        assertThat(office.identity().software()).isEqualTo("apache-kafka-java");
+                        assertThat(office.acks()).containsExactly(1);
+                        assertThat(office.written()).extracting(TopicUse::topic).containsExactly("menu");
+                        assertThat(office.read()).extracting(TopicUse::topic).containsExactly("menu");
+                        assertThat(office.outdated()).isEmpty();
+                    });
+            assertThat(log.lines()).noneMatch(line -> line.contains("User:alice"));
+        }
+        assertThat(clientsAs("clerk")).isEqualTo(ClientReport.Missing.DENIED);
     }
 
     @Test

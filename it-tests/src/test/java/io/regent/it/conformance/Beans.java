@@ -17,9 +17,9 @@ import javax.management.remote.JMXServiceURL;
 
 /** The MBeans of a broker's process, as far as two brokers with the same history must agree on them. One thread. */
 public final class Beans implements AutoCloseable {
-    /** Tags that depend on the machine, or on which thread got a connection. */
+    /** Tags that depend on the machine, on which thread got a connection, or on what nodes call their software. */
     private static final Pattern ARBITRARY_TAG =
-            Pattern.compile("(logDirectory|brokerPort|networkProcessor|processor)=[^,]*");
+            Pattern.compile("(logDirectory|brokerPort|networkProcessor|processor|clientSoftware\\w+)=[^,]*");
 
     /** What the traffic decides alone, whatever the timing. */
     private static final Pattern EXACT = Pattern.compile(String.join(

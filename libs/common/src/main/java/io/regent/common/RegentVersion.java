@@ -1,13 +1,31 @@
 package io.regent.common;
 
-import java.util.Objects;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** The version of Regent that this process runs, which the build writes into this module's jar. */
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * The version of Regent that this process runs. The build writes it into a resource, because the test kit and programs
+ * that embed a broker may not keep a jar's manifest.
+ */
 public final class RegentVersion {
+    private static final String UNKNOWN = "unknown";
+    private static final String CURRENT = read();
+
     private RegentVersion() {}
 
-    /** Returns a version such as {@code 1.1.0}, or {@code unknown} if the classes do not come from that jar. */
+    /** Returns a version such as {@code 1.1.0}, or {@code unknown} if Maven has not built the resource. */
     public static String current() {
-        return Objects.requireNonNullElse(RegentVersion.class.getPackage().getImplementationVersion(), "unknown");
+        return CURRENT;
+    }
+
+    private static String read() {
+        try (InputStream in = RegentVersion.class.getResourceAsStream("version.txt")) {
+            String version = in == null ? UNKNOWN : new String(in.readAllBytes(), UTF_8).strip();
+            return version.startsWith("$") ? UNKNOWN : version;
+        } catch (IOException e) {
+            return UNKNOWN;
+        }
     }
 }

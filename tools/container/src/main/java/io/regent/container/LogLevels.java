@@ -28,6 +28,7 @@ final class LogLevels {
             Map.entry("kafka.log", "io.regent.broker.log"),
             Map.entry("kafka.log.logcleaner", "io.regent.broker.log.cleaner"),
             Map.entry("kafka.network", "io.regent.broker.network"),
+            Map.entry("kafka.request.logger", "kafka.request.logger"),
             Map.entry("kafka.server", "io.regent.broker"),
             Map.entry("kafka.zookeeper", "io.regent.zk"));
 

@@ -3,6 +3,7 @@ package io.regent.broker.api.config;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import io.regent.broker.network.RequestLog;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -44,6 +45,19 @@ public final class LogbackLoggers implements BrokerLoggers {
     public static void warnOfMovedLoggers() {
         if (isInUse()) {
             MovedLoggerWarnings.checkAll();
+        }
+    }
+
+    /**
+     * Turns the request log off unless it has a level of its own, as Kafka's shipped settings do. With the root's
+     * level, it would log each request of an old client.
+     */
+    public static void quietRequestLog() {
+        if (isInUse()) {
+            Logger requests = context().getLogger(RequestLog.LOGGER_NAME);
+            if (requests.getLevel() == null) {
+                requests.setLevel(Level.WARN);
+            }
         }
     }
 

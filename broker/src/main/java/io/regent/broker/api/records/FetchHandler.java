@@ -8,6 +8,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.network.usage.UsageRecorder;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.broker.replica.serving.FetchSet;
 import io.regent.broker.replica.serving.FetchWait;
@@ -118,7 +119,7 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         switch (sessions.context(body, new SessionOwner(request.context().principal, follower), replicas.fetches())) {
             case FetchContext.Refused refused -> request.reply(refused.response());
             case FetchContext.Accepted context -> {
-                Rights rights = new Rights(access, body.isFromFollower(), follower, metadata);
+                Rights rights = new Rights(access, body.isFromFollower(), follower, metadata, request.usage());
                 serve(request, params(request, body, isolation(body, context, rights)), context, rights);
             }
         }
@@ -183,7 +184,8 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
      * Authorizes a fetch. A request with a replica id may read all topics if it comes from a broker, and none
      * otherwise. For consumers, an unknown topic id (a null name) passes this check, because it gets a different error.
      */
-    private record Rights(Access access, boolean claimsReplica, boolean follower, MetadataCache metadata)
+    private record Rights(
+            Access access, boolean claimsReplica, boolean follower, MetadataCache metadata, UsageRecorder usage)
             implements FetchSet.Admission {
 
         @Override
@@ -203,6 +205,11 @@ public final class FetchHandler implements RequestHandler, AutoCloseable {
         @Override
         public boolean exists(TopicPartition partition) {
             return metadata.current().contains(partition);
+        }
+
+        @Override
+        public void admitted(String topic) {
+            usage.read(topic);
         }
     }
 

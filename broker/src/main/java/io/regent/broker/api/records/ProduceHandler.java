@@ -67,6 +67,7 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
     @Override
     public void handle(Request request) {
         ProduceRequest body = request.body(ProduceRequest.class);
+        request.usage().produced(body.acks());
         List<PartitionWrite> writes = writesOf(request, body);
         for (PartitionWrite write : writes) {
             if (write.isOpen() && replicas.appends().awaitsRole(write)) {
@@ -116,6 +117,7 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
         List<PartitionWrite> writes = new ArrayList<>(1);
         for (TopicProduceData topic : body.data().topicData()) {
             boolean allowed = writable.test(topic.name());
+            boolean used = false;
             for (PartitionProduceData partition : topic.partitionData()) {
                 PartitionWrite write = new PartitionWrite(
                         new TopicPartition(topic.name(), partition.index()), (MemoryRecords) partition.records());
@@ -124,7 +126,11 @@ public record ProduceHandler(ReplicaManager replicas, MetadataCache metadata, Tr
                 } else {
                     write.respond(new PartitionResponse(Errors.TOPIC_AUTHORIZATION_FAILED));
                 }
+                used |= write.isOpen();
                 writes.add(write);
+            }
+            if (used) {
+                request.usage().wrote(topic.name());
             }
         }
         return writes.size() > 1 ? distinct(writes) : writes;

@@ -3,6 +3,7 @@ package io.regent.broker.api.routing;
 import io.regent.broker.group.port.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.network.usage.ClientReport;
 import io.regent.broker.plugin.PluginFailure;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -64,6 +65,7 @@ public final class ApiRouter implements RequestHandler {
 
         private FeatureGate features = FeatureGate.OPEN;
         private Supplier<HealthReport> health = () -> HealthReport.NONE;
+        private Supplier<ClientReport> clients = () -> ClientReport.Missing.UNSUPPORTED;
         private BooleanSupplier isStandbyBehind = () -> false;
 
         private Builder() {}
@@ -77,6 +79,12 @@ public final class ApiRouter implements RequestHandler {
         /** Sets the source of the report that ApiVersions gives to health checks. It must not block. */
         public Builder health(Supplier<HealthReport> source) {
             health = source;
+            return this;
+        }
+
+        /** Sets the source of what ApiVersions tells {@code regent clients}. */
+        public Builder clients(Supplier<ClientReport> source) {
+            clients = source;
             return this;
         }
 
@@ -121,7 +129,8 @@ public final class ApiRouter implements RequestHandler {
             Set<ApiKeys> advertised = new HashSet<>(all.keySet());
             advertised.add(ApiKeys.API_VERSIONS);
             all.putIfAbsent(
-                    ApiKeys.API_VERSIONS, new ApiVersionsHandler(advertised, features, health, isStandbyBehind));
+                    ApiKeys.API_VERSIONS,
+                    new ApiVersionsHandler(advertised, features, health, clients, isStandbyBehind));
             return new ApiRouter(all);
         }
     }

@@ -96,7 +96,9 @@ public final class ClientsTag {
                 .set("now_ms", listing.nowMs())
                 .set("dropped", listing.dropped())
                 .set("dropped_outdated", listing.droppedOutdated())
-                .set("clients", listing.clients().stream().map(ClientsTag::encode).toArray());
+                .set(
+                        "clients",
+                        listing.clients().stream().map(ClientsTag::encode).toArray());
     }
 
     private static Struct encode(ClientUsage client) {
@@ -130,7 +132,9 @@ public final class ClientsTag {
                 listing.getLong("now_ms"),
                 listing.getLong("dropped"),
                 listing.getLong("dropped_outdated"),
-                TaggedFields.structs(listing, "clients").map(ClientsTag::clientOf).toList());
+                TaggedFields.structs(listing, "clients")
+                        .map(ClientsTag::clientOf)
+                        .toList());
     }
 
     private static ClientUsage clientOf(Struct client) {

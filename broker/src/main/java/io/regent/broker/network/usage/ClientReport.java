@@ -10,7 +10,7 @@ public sealed interface ClientReport {
      *
      * @param sinceMs when the broker began to watch
      * @param nowMs the time of this report, by the same clock as its other times
-     * @param dropped how often the broker has forgotten a client for lack of room
+     * @param dropped how often the broker has forgotten or left out a client for lack of room
      * @param droppedOutdated how many of those had used request versions that Kafka 4 lacks
      */
     record Listing(long sinceMs, long nowMs, long dropped, long droppedOutdated, List<ClientUsage> clients)

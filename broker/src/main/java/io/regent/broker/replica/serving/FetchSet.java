@@ -255,6 +255,9 @@ public final class FetchSet {
         Predicate<String> readable(Set<String> topics);
 
         boolean exists(TopicPartition partition);
+
+        /** Called for each partition that is read. In an idle session, that happens at each sweep. */
+        default void admitted(String topic) {}
     }
 
     /**
@@ -350,6 +353,7 @@ public final class FetchSet {
             subscriptions++;
         }
         context.traffic().fetchRequested(slot.topic.name);
+        admission.admitted(slot.topic.name);
         IdleSpell idle = params.isFromFollower() ? new IdleSpell(lastRequestMs) : null;
         slot.replaceIdleSpell(idle);
         return idle;

@@ -7,10 +7,12 @@ import com.yammer.metrics.core.MetricName;
 import io.regent.broker.FakeAuthorizer;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.network.Request;
+import io.regent.broker.network.usage.UsageRecorder;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.broker.replica.control.TestRecords;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +59,8 @@ class FetchHandlerTest {
     private TestBroker broker;
     private FetchHandler handler;
 
-    private static final class Connection implements Request.Responder {
+    private static final class Connection implements Request.Responder, UsageRecorder {
+        final List<String> topicsRead = new ArrayList<>();
         final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
         boolean connected = true;
         FetchResponse response;
@@ -90,6 +93,16 @@ class FetchHandlerTest {
         @Override
         public Optional<Authorizer> authorizer() {
             return Optional.of(new FakeAuthorizer());
+        }
+
+        @Override
+        public UsageRecorder usage() {
+            return this;
+        }
+
+        @Override
+        public void read(String topic) {
+            topicsRead.add(topic);
         }
 
         FetchResponseData.PartitionData partition() {
@@ -163,6 +176,19 @@ class FetchHandlerTest {
         assertThat(FetchResponse.recordsSize(
                         fetch(new FetchMetadata(id, 4), FOREVER_MS).partition()))
                 .isPositive();
+    }
+
+    @Test
+    void anIdleSessionCountsAsReadingItsTopicWhileItMay() {
+        Connection first = fetch(FetchMetadata.INITIAL, 0);
+        int id = first.response.sessionId();
+        assertThat(first.topicsRead).containsExactly(TestBroker.TOPIC);
+
+        broker.time.sleep(30_000);
+        assertThat(fetch(new FetchMetadata(id, 1), 0).topicsRead).containsExactly(TestBroker.TOPIC);
+
+        FakeAuthorizer.grant(Set.of());
+        assertThat(fetch(new FetchMetadata(id, 2), 0).topicsRead).isEmpty();
     }
 
     @Test

@@ -1,0 +1,73 @@
+package io.regent.broker.network.usage;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.TreeSet;
+
+/**
+ * The clients without a connection, in the order in which they are to be forgotten. A client must neither grow nor
+ * become outdated while it is here. The lock of the {@link ClientTable} guards it.
+ */
+final class DepartedClients {
+    private static final Comparator<TrackedClient> FIRST_SEEN = Comparator.comparingLong(client -> client.serial);
+
+    private final SequencedSet<TrackedClient> ordinary = new LinkedHashSet<>();
+    private final Map<String, TreeSet<TrackedClient>> outdatedByAddress = new HashMap<>();
+    private long ordinaryBytes;
+    private long outdatedBytes;
+
+    void add(TrackedClient client) {
+        if (client.isOutdated()) {
+            outdatedByAddress
+                    .computeIfAbsent(client.identity.address(), address -> new TreeSet<>(FIRST_SEEN))
+                    .add(client);
+            outdatedBytes += client.heldBytes;
+        } else {
+            ordinary.add(client);
+            ordinaryBytes += client.heldBytes;
+        }
+    }
+
+    void remove(TrackedClient client) {
+        if (client.isOutdated()) {
+            TreeSet<TrackedClient> ofAddress = outdatedByAddress.get(client.identity.address());
+            ofAddress.remove(client);
+            if (ofAddress.isEmpty()) {
+                outdatedByAddress.remove(client.identity.address());
+            }
+            outdatedBytes -= client.heldBytes;
+        } else {
+            ordinary.remove(client);
+            ordinaryBytes -= client.heldBytes;
+        }
+    }
+
+    long ordinaryBytes() {
+        return ordinaryBytes;
+    }
+
+    long outdatedBytes() {
+        return outdatedBytes;
+    }
+
+    /** Returns the client that left first, of those that are not outdated. */
+    TrackedClient nextOrdinary() {
+        return ordinary.getFirst();
+    }
+
+    /**
+     * Returns the newest outdated client of the address that has most. An old program that takes a new client id for
+     * each run therefore displaces only itself.
+     */
+    TrackedClient nextOutdated() {
+        return Collections.max(
+                        outdatedByAddress.values(),
+                        Comparator.<TreeSet<TrackedClient>>comparingInt(TreeSet::size)
+                                .thenComparing(TreeSet::last, FIRST_SEEN))
+                .last();
+    }
+}

@@ -74,7 +74,9 @@ class FailoverTutorialsIT {
         String printed = run(commands.getLast() + " --expect 2m");
 
         assertShownAndPrinted(DRILL_LINES, "drill", printed);
-        assertThat(unpacked.home().resolve("drill.html")).content().contains("znode gone");
+        assertThat(unpacked.home().resolve("drill.html"))
+                .content()
+                .contains("<span>/controller</span>", "session timeout");
     }
 
     @Test

@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 
@@ -57,6 +58,7 @@ final class DrillRound implements Scene {
     private final BrokerAddress victim;
     private final ActiveController controllerBefore;
     private final Expectation expected;
+    private final OptionalLong sessionTimeoutMs;
     private final List<Integer> interrupted;
     private final Map<BrokerAddress, Integer> supervisedStarts = new LinkedHashMap<>();
     private volatile FailoverTimeline timeline;
@@ -90,6 +92,7 @@ final class DrillRound implements Scene {
                 casualties.includesZooKeeperLeader()
                         ? Optional.of(cluster().nodes().ensemble().times())
                         : Optional.empty()));
+        this.sessionTimeoutMs = rules.sessionTimeoutMs(step.fault(), expected);
         this.interrupted = before.partitions().entrySet().stream()
                 .filter(partition ->
                         site().brokers().contains(partition.getValue().leader()))
@@ -224,7 +227,8 @@ final class DrillRound implements Scene {
                 timeline.all(),
                 longestGaps,
                 recovered && !timeline.reached(Stage.GAVE_UP),
-                drain);
+                drain,
+                recovered ? sessionTimeoutMs : OptionalLong.empty());
     }
 
     /** The result of a round without a fault, because the cluster did not recover from a failed log directory. */

@@ -36,9 +36,10 @@ public final class HtmlRenderer {
                                 "All figures, as --json writes them",
                                 "",
                                 tag("pre.card", report.json()).with("id", "json"))));
-        return HEAD + tag("title", report.title()) + "\n<style>\n" + resource("/io/regent/view/style.css")
+        return HEAD + tag("title", "Regent · " + report.title()) + "\n<style>\n" + resource("/io/regent/view/style.css")
                 + resource("report.css") + "</style>\n"
-                + tag("main", tag("h1", report.title()), html(report.blocks()), html(run)) + "\n</html>\n";
+                + tag("main", tag("h1", tag("b", "Regent"), " ", report.title()), html(report.blocks()), html(run))
+                + "\n</html>\n";
     }
 
     private static List<Object> html(List<Block> blocks) {

@@ -3,6 +3,7 @@ package io.regent.lab.drill.fault;
 import io.regent.admin.check.EnsembleTimes;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * How soon a cluster notices that a node has failed, by its configuration.
@@ -194,6 +195,20 @@ public record FailureRules(Map<String, String> config, int brokers, int replicas
                         timeoutMs + number(QUORUM_FETCH) + FAILOVER_MS,
                         rule + ", counted from the election of a new quorum leader")
                 : new Limit(timeoutMs + FAILOVER_MS, rule);
+    }
+
+    /**
+     * Returns the timeout of the ZooKeeper session, if Kafka would notice the fault only by that timeout, and this is a
+     * cluster of Regent that should be faster.
+     */
+    public OptionalLong sessionTimeoutMs(Fault fault, Expectation expected) {
+        // A broker with a stalled disk keeps its session, and the brokers of a power cut start again at once.
+        boolean endsSession =
+                fault.effect() != Fault.Effect.NONE && !(fault instanceof StalledDisk || fault instanceof PowerCut);
+        long timeoutMs = number(ZOOKEEPER_SESSION);
+        return endsSession && isRegent() && expected.longestWaitMs() < timeoutMs
+                ? OptionalLong.of(timeoutMs)
+                : OptionalLong.empty();
     }
 
     /** While leaders move away from brokers, and back to them directly after their start. */

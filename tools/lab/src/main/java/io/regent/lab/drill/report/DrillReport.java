@@ -184,7 +184,11 @@ public final class DrillReport {
         return Block.drawn(
                 "story",
                 rounds.size() == 1 ? "What happened" : "What happened in the worst of " + rounds.size() + " rounds",
-                () -> List.of(tag("p.soft", worst.title()), RoundHtml.failover(worst), RoundHtml.aftermath(worst)));
+                () -> List.of(
+                        tag("p.soft", worst.title()),
+                        RoundHtml.sessionEnd(worst),
+                        RoundHtml.failover(worst),
+                        RoundHtml.aftermath(worst)));
     }
 
     /** For each kind of fault: what should have happened, why, and what did. */

@@ -4,6 +4,7 @@ import static io.regent.lab.report.Html.tag;
 
 import io.regent.admin.health.IncidentLanes;
 import io.regent.admin.health.IncidentText;
+import io.regent.admin.health.SessionExpiry;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Colour;
 import io.regent.lab.report.Html;
@@ -13,6 +14,7 @@ import io.regent.metadata.Incident;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Draws a recorded incident like a round of a drill. It has no lanes of writes, since nobody timed any. Pure. */
@@ -53,9 +55,13 @@ public final class IncidentReport {
         failover.group("Nodes", "");
         List<Html> story =
                 new ArrayList<>(List.of(withNodes(failover, incident, nowMs), tag("p.key", IncidentText.SCOPE)));
+        Optional<SessionExpiry> expiry = SessionExpiry.of(incident, nowMs);
+        expiry.ifPresent(end -> story.addFirst(tag("p", end.text())));
         if (lastMs > failoverMs) {
-            story.addAll(
-                    List.of(tag("h3", "The whole incident"), withNodes(RoundHtml.chartUntil(lastMs), incident, nowMs)));
+            LaneChart whole = RoundHtml.chartUntil(lastMs);
+            expiry.ifPresent(
+                    end -> whole.mark(IncidentText.label(Incident.Stage.SESSION_ENDED), (double) end.afterMs()));
+            story.addAll(List.of(tag("h3", "The whole incident"), withNodes(whole, incident, nowMs)));
         }
         story.addAll(List.of(tag("h3", "Step by step"), tag("table.steps", steps)));
         return story;
@@ -76,7 +82,7 @@ public final class IncidentReport {
                     IncidentLanes.withoutLeader(incident).stream()
                             .map(span -> bar(span, Colour.WAITS))
                             .toList(),
-                    IncidentText.duration(longest.lengthMs(nowMs)));
+                    (incident.isLowerBound(longest) ? "≥ " : "") + IncidentText.duration(longest.lengthMs(nowMs)));
         });
         return chart.html();
     }

@@ -66,9 +66,9 @@ public final class RoundHtml {
                 .filter(moment -> !isSite || moment.stage() != fault.stage() || moment.equals(fault))
                 .filter(moment -> FAILOVER.contains(moment.stage()))
                 .toList();
-        LaneChart chart = chart(round, stages);
+        LaneChart chart = chart(round, stages, 0);
         chart.group("Stages", "after");
-        stages.forEach(moment -> chart.mark(name(moment.stage()), Numbers.toMs(moment.afterNanos())));
+        stages.forEach(moment -> chart.mark(moment.stage().label(), Numbers.toMs(moment.afterNanos())));
         addEnsemble(chart, round);
         chart.group("Brokers", "");
         addBrokers(chart, round);
@@ -86,8 +86,18 @@ public final class RoundHtml {
         return List.of(chart.html(), tag("p.key", note(round)));
     }
 
-    private static String name(Stage stage) {
-        return stage == Stage.CONTROLLER_GONE ? "znode gone" : stage.label();
+    /**
+     * Says when Kafka would have noticed the fault, if that is known. A drill undoes its fault before the session
+     * expires, so it has only the timeout.
+     */
+    static List<Html> sessionEnd(RoundResult round) {
+        return round.sessionTimeoutMs().stream()
+                .mapToObj(ms -> tag(
+                        "p",
+                        "Kafka would have noticed only at the end of the ZooKeeper session, after about ",
+                        tag("b", Numbers.duration(ms)),
+                        " (the configured timeout, not measured)."))
+                .toList();
     }
 
     private static boolean isSilent(RoundResult round) {
@@ -123,7 +133,8 @@ public final class RoundHtml {
 
     /** An overview of the whole round, and its timeline. */
     static List<Html> aftermath(RoundResult round) {
-        LaneChart chart = chart(round, round.moments());
+        LaneChart chart = chart(round, round.moments(), round.sessionTimeoutMs().orElse(0));
+        round.sessionTimeoutMs().ifPresent(ms -> chart.mark("session timeout", (double) ms));
         addBrokers(chart, round);
         chart.lane("any partition", writes(merged(gaps(round))), Numbers.ms(round.longestGapMs()));
         List<Html> steps = round.moments().stream()
@@ -145,8 +156,8 @@ public final class RoundHtml {
         return new LaneChart(Math.max(SHORTEST_AXIS_MS, AXIS_FACTOR * ms));
     }
 
-    /** A chart that has room for these moments, and for the longest gap. */
-    private static LaneChart chart(RoundResult round, List<TimelineEvent> moments) {
+    /** A chart that has room for these moments, for the longest gap, and for {@code leastMs}. */
+    private static LaneChart chart(RoundResult round, List<TimelineEvent> moments, long leastMs) {
         long gapEndNanos = gaps(round)
                 .max(Comparator.comparingLong(Gap::nanos))
                 .map(Gap::toNanos)
@@ -154,7 +165,7 @@ public final class RoundHtml {
         long endNanos = moments.stream().mapToLong(TimelineEvent::afterNanos).reduce(gapEndNanos, Math::max);
         // If the cluster did not recover, nothing is known after the last gap.
         double factor = round.recovered() ? AXIS_FACTOR : 1;
-        return new LaneChart(Math.max(SHORTEST_AXIS_MS, factor * Numbers.toMs(endNanos)));
+        return new LaneChart(Math.max(SHORTEST_AXIS_MS, factor * Math.max((double) leastMs, Numbers.toMs(endNanos))));
     }
 
     private static void addBrokers(LaneChart chart, RoundResult round) {

@@ -11,6 +11,7 @@ import io.regent.lab.report.Numbers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
  * @param gaps for each partition its longest gaps, in times since the fault
  * @param recovered whether every partition accepted writes again in time, and the victim rejoined the ISR
  * @param drain what was observed of the drain, if the fault was one
+ * @param sessionTimeoutMs how long Kafka would have waited for the victim's session; empty if that does not apply
  */
 public record RoundResult(
         String fault,
@@ -40,7 +42,8 @@ public record RoundResult(
         List<TimelineEvent> moments,
         List<List<Gap>> gaps,
         boolean recovered,
-        Optional<DrainOutcome> drain) {
+        Optional<DrainOutcome> drain,
+        OptionalLong sessionTimeoutMs) {
     /** For each partition, the longest time between two acknowledged writes. */
     public List<Long> longestGapsNanos() {
         return gaps.stream()

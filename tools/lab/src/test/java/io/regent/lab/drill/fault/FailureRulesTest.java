@@ -6,6 +6,7 @@ import io.regent.admin.check.EnsembleTimes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class FailureRulesTest {
@@ -25,6 +26,20 @@ class FailureRulesTest {
             config.put(further[i], further[i + 1]);
         }
         return config;
+    }
+
+    private static OptionalLong sessionTimeoutMs(Map<String, String> config, Fault fault) {
+        FailureRules rules = new FailureRules(config, 3);
+        return rules.sessionTimeoutMs(fault, fault.expected(new Situation(rules, true, 1, Optional.empty())));
+    }
+
+    @Test
+    void theSessionTimeoutIsGivenOnlyWhereKafkaWaitsForItAndRegentDoesNot() {
+        assertThat(sessionTimeoutMs(regent(), new Kill())).hasValue(18_000);
+        assertThat(sessionTimeoutMs(regent(), new Stop())).isEmpty();
+        assertThat(sessionTimeoutMs(regent(), new Cut(true))).isEmpty();
+        assertThat(sessionTimeoutMs(KAFKA, new Kill())).isEmpty();
+        assertThat(sessionTimeoutMs(Map.of(), new Kill())).isEmpty();
     }
 
     @Test

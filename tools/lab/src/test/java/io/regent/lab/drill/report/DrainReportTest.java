@@ -11,6 +11,7 @@ import io.regent.lab.report.TextRenderer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +38,8 @@ class DrainReportTest {
                         List.of(),
                         SampleDrills.gaps(10),
                         true,
-                        Optional.of(outcome)));
+                        Optional.of(outcome),
+                        OptionalLong.empty()));
     }
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ import io.regent.lab.report.TextRenderer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class DrillTextTest {
@@ -59,7 +60,8 @@ class DrillTextTest {
                 List.of(new TimelineEvent(Stage.KILLED, 0, "broker 2")),
                 SampleDrills.gaps(10, gapMs),
                 recovered,
-                Optional.empty());
+                Optional.empty(),
+                OptionalLong.empty());
     }
 
     private static List<String> text(DrillResult result) {

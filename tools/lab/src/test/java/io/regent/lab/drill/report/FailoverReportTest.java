@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,8 @@ class FailoverReportTest {
                 moments,
                 SampleDrills.gaps(10, gapMs),
                 true,
-                Optional.empty());
+                Optional.empty(),
+                OptionalLong.empty());
     }
 
     private static List<String> cells(List<FailoverResult> results) {

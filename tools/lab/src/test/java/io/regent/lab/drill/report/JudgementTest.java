@@ -9,6 +9,7 @@ import io.regent.lab.drill.fault.Stage;
 import io.regent.lab.drill.system.BrokerAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class JudgementTest {
@@ -27,7 +28,8 @@ class JudgementTest {
                         .toList(),
                 SampleDrills.gaps(waitedMs),
                 true,
-                Optional.empty());
+                Optional.empty(),
+                OptionalLong.empty());
     }
 
     @Test

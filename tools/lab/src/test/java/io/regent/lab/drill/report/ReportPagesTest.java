@@ -65,10 +65,11 @@ class ReportPagesTest {
                         new Step(0, Stage.VERDICT, 2, 1, 0, MARKUP),
                         new Step(60, Stage.LEADERS_MOVED, 1, 2, 4, ""),
                         new Step(90, Stage.ANNOUNCED, 1, 2),
-                        new Step(5_000, Stage.IN_SYNC, 1, 2)))
+                        new Step(18_207, Stage.SESSION_ENDED, 2, 1),
+                        new Step(25_000, Stage.IN_SYNC, 1, 2)))
                 .incidents()
                 .getFirst();
-        files("incident").write(IncidentReport.of(incident, 5_000), invocation);
+        files("incident").write(IncidentReport.of(incident, 25_000), invocation);
         SampleComparison.write(MARKUP, files("compare"), invocation);
     }
 
@@ -166,13 +167,23 @@ class ReportPagesTest {
     }
 
     @Test
+    void thePagesNameRegentAndSayWhenKafkaWouldHaveNoticed() throws IOException {
+        open("drill");
+        assertThat(text("h1")).startsWith("Regent Failover drill");
+        assertThat(text("#story")).contains("after about 18 s", "not measured", "session timeout 18000 ms");
+
+        open("incident");
+        assertThat(text("#story")).contains("ended after 18.2 s, which is when Kafka", "session ended 18207 ms");
+    }
+
+    @Test
     void aGapIsDrawnFromTheKillToTheRecovery() throws IOException {
         assertThat(open("drill").at("/rounds/0/gaps/0/toMs").asLong()).isEqualTo(1_219);
 
         var gap = browser.driver()
                 .findElement(By.cssSelector("#story rect.waits"))
                 .getRect();
-        var stages = browser.driver().findElements(By.cssSelector("#story circle"));
+        var stages = browser.driver().findElements(By.cssSelector("#story .card:first-of-type circle"));
         var killed = stages.getFirst().getRect();
         var recovered = stages.getLast().getRect();
         assertThat(gap.x).isBetween(killed.x, killed.x + killed.width);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /** Results of drills that never ran. */
@@ -90,7 +91,8 @@ public final class SampleDrills {
                 List.of(moments),
                 gaps,
                 true,
-                Optional.empty());
+                Optional.empty(),
+                OptionalLong.of(18_000));
     }
 
     /** @param rounds the one with the longest waits first */

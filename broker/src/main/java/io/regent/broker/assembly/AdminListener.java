@@ -75,13 +75,18 @@ public final class AdminListener {
         });
         AdminEndpoint.Protection protection = new AdminEndpoint.Protection(
                 tls.map(certificates -> certificates::newEngine),
-                RegentConfigs.adminUsers(config.getPassword(RegentConfigs.ADMIN_USERS_CONFIG)));
+                RegentConfigs.adminUsers(config.getPassword(RegentConfigs.ADMIN_USERS_CONFIG)),
+                hasAuthorizer(config));
         try {
             running = Optional.of(endpoint.get().serve(address, protection));
         } catch (IOException e) {
             throw new StartupException(RegentConfigs.ADMIN_LISTENER_CONFIG + "="
                     + config.getString(RegentConfigs.ADMIN_LISTENER_CONFIG) + " cannot be used: " + e.getMessage());
         }
+    }
+
+    private static boolean hasAuthorizer(BrokerConfig config) {
+        return !Utils.isBlank(config.getString(ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG));
     }
 
     /** Returns empty if the node has no endpoint. */
@@ -116,7 +121,7 @@ public final class AdminListener {
             return Optional.of(where + " receives passwords from other hosts without encryption. Set "
                     + RegentConfigs.ADMIN_SSL_ENABLE_CONFIG + "=true");
         }
-        if (!hasUsers && !Utils.isBlank(config.getString(ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG))) {
+        if (!hasUsers && hasAuthorizer(config)) {
             return Optional.of(
                     where + " shows the names of all topics and groups to other hosts, regardless of ACLs. Set "
                             + RegentConfigs.ADMIN_USERS_CONFIG + ", or use a loopback address");

@@ -8,6 +8,7 @@ import io.regent.admin.reading.ClusterReadings;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.lifecycle.ShutdownStack;
+import io.regent.view.cluster.ClientsJson;
 import io.regent.view.cluster.ClusterJson;
 import io.regent.view.metrics.BrokerMetricsText;
 import java.io.IOException;
@@ -63,9 +64,10 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
                 ClusterReadings readings =
                         new ClusterReadings(broker, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
                 ClusterJson cluster = new ClusterJson(broker, readings);
+                ClientsJson clients = new ClientsJson(readings, protection);
                 BrokerMetricsText metrics = new BrokerMetricsText(broker.sensors(), readings, broker.health());
                 AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
-                pages.set(new Pages(broker, cluster, metrics, hosts, new BasicLogin(protection.users())));
+                pages.set(new Pages(broker, cluster, clients, metrics, hosts, new BasicLogin(protection.users())));
                 shown.push("readings", readings);
                 shown.push("cluster's history", cluster);
                 shown.push("pages", () -> pages.set(Pages.onlyAlive("The node is shutting down")));

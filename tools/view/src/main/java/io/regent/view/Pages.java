@@ -4,6 +4,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.regent.broker.cluster.insight.BrokerInsight;
+import io.regent.view.cluster.ClientsJson;
 import io.regent.view.cluster.ClusterJson;
 import io.regent.view.cluster.ClusterQuery;
 import io.regent.view.cluster.Lookup;
@@ -53,13 +54,21 @@ final class Pages implements HttpHandler {
 
     private final BrokerInsight broker;
     private final ClusterJson cluster;
+    private final ClientsJson clients;
     private final BrokerMetricsText metrics;
     private final AllowedHosts hosts;
     private final BasicLogin login;
 
-    Pages(BrokerInsight broker, ClusterJson cluster, BrokerMetricsText metrics, AllowedHosts hosts, BasicLogin login) {
+    Pages(
+            BrokerInsight broker,
+            ClusterJson cluster,
+            ClientsJson clients,
+            BrokerMetricsText metrics,
+            AllowedHosts hosts,
+            BasicLogin login) {
         this.broker = broker;
         this.cluster = cluster;
+        this.clients = clients;
         this.metrics = metrics;
         this.hosts = hosts;
         this.login = login;
@@ -147,6 +156,7 @@ final class Pages implements HttpHandler {
                 json(exchange, (out, wanted) -> cluster.topics().writeAll(out, ClusterQuery.of(wanted)));
             case "/cluster/groups" ->
                 json(exchange, (out, wanted) -> cluster.groups().writeAll(out, ClusterQuery.of(wanted)));
+            case "/cluster/clients" -> clients(exchange);
             case "/cluster/disks" ->
                 json(exchange, (out, wanted) -> cluster.topics().writeDisks(out));
             case "/cluster/partition" -> one(exchange, "partition", this::partition);
@@ -163,6 +173,21 @@ final class Pages implements HttpHandler {
                         (out, wanted) ->
                                 cluster.groups().writeOne(out, required(wanted, "id"), ClusterQuery.of(wanted)));
             default -> file(exchange, path);
+        }
+    }
+
+    private void clients(HttpExchange exchange) throws IOException {
+        if (clients.isAllowed()) {
+            json(
+                    exchange,
+                    (out, wanted) ->
+                            clients.write(out, wanted.getOrDefault("topic", "").strip(), ClusterQuery.of(wanted)));
+        } else {
+            reply(
+                    exchange,
+                    403,
+                    "This node has an authorizer, so it shows clients only behind a login. Set regent.admin.users,"
+                            + " or run \"regent clients\" as a user with DESCRIBE on the cluster.");
         }
     }
 

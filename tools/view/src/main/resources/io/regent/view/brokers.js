@@ -25,6 +25,7 @@ function load(broker, total, dirs) {
     dirs ? dirs.map(dir => disk(dir, dirs.length > 1)) : measure('disk', soft('not known'))];
 }
 
+const program = ({ software, version }) => software === null ? 'version not known' : version === null ? `${software}, version not known` : `${software} ${version}`;
 const loss = broker => [make('p', { class: 'loss' }, `${count(broker.stores, 'replica')} offline`), soft(`preferred leader of ${count(broker.preferred, 'partition')}`)];
 
 /** Dead brokers come first, so that a phone shows them without scrolling. disks: the response of /cluster/disks, or null */
@@ -40,6 +41,7 @@ export function showBrokers(cluster, disks) {
       isDamaged && badge('is-troubled', `${count(broker.offline, 'replica')} offline`),
       broker.maintenance && badge('is-marked', 'maintenance'), broker.drained && badge('is-marked', drainState(broker)),
       make('div', { class: 'soft' }, broker.address === null ? 'address not known' : name(broker.address), Boolean(broker.rack) && [', rack ', name(broker.rack)]),
+      !isDown && make('div', { class: 'soft' }, program(broker)),
       isDown ? loss(broker) : load(broker, cluster.partitions.total, disks?.brokers?.find(each => each.id === broker.id)?.dirs));
   })));
 }

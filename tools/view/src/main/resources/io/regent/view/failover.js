@@ -10,11 +10,11 @@ const SAME_FAILOVER_MS = 15000;
 /** An election that follows a fault later than this had another cause. */
 const ELECTION_MS = 5000;
 const BARS = { controller: 'rules', down: 'dead', returning: 'returns' };
-/** The stages that get a row in the chart of the failover. The table of steps has all. */
+/** The stages that get a row in the chart of the failover, named as in docs/guide/incidents.md. The table of steps has all. */
 const STAGES = {
-  'fault': 'fault', 'stopping': 'stopping', 'verdict': 'declared dead', 'would-act': 'observed', 'unreachable': 'unreachable', 'responds': 'responds',
-  'session-ended': 'session ended', 'replicas-failed': 'replicas failed', 'unclean-start': 'restarted', 'elected': 'new controller',
-  'leaders-moved': 'leaders moved', 'announced': 'brokers know' };
+  'fault': 'fault', 'stopping': 'stopping', 'verdict': 'suspected', 'would-act': 'would suspect', 'unreachable': 'unreachable', 'responds': 'responds',
+  'session-ended': 'session ended', 'replicas-failed': 'replicas failed', 'unclean-start': 'unclean start', 'elected': 'elected',
+  'leaders-moved': 'leaders moved', 'announced': 'announced' };
 
 /** The incidents stay as they were last read while ZooKeeper is unreachable. */
 let incidents = null, shownStart = null, chosen = null, newest = null;
@@ -52,7 +52,8 @@ function lastAnnounced({ moments }) {
       .filter((each, index, all) => each.state !== all[index - 1]?.state);
     return { node, spans: changes.map((each, index) => ({ ...each, toMs: changes[index + 1]?.fromMs })).filter(each => each.state) };
   });
-  return { began, steps, lanes, facts: ['No controller has recorded the fault, so times count from when this broker learned of it.'] };
+  return { began, steps, lanes, controller: before.controller,
+    facts: ['No controller has recorded the fault, so times count from when this broker learned of it.'] };
 }
 
 /** The highest number may be that of an earlier outage of ZooKeeper, which the nodes report with a delay. */
@@ -88,8 +89,9 @@ function formerController(steps) {
   return new Set(lost).size === 1 ? lost[0] : undefined;
 }
 
-function lanesOf({ steps, lanes, withoutLeader = [], withoutZooKeeper = [] }, named) {
-  return [...lanes.map(({ node, spans }) => ({ name: named(`node ${node}`), bars: barsOf(spans, node === formerController(steps)) })),
+function lanesOf({ began, steps, lanes, controller, withoutLeader = [], withoutZooKeeper = [] }, moments, named) {
+  const former = controller ?? formerController(steps) ?? moments.findLast(moment => moment.at < began)?.controller;
+  return [...lanes.map(({ node, spans }) => ({ name: named(`node ${node}`), bars: barsOf(spans, node === former) })),
     withoutZooKeeper.length > 0 && { name: 'ZooKeeper', bars: barsOf(withoutZooKeeper) },
     withoutLeader.length > 0 && { name: 'partitions', bars: [working(-Infinity, Infinity), ...withoutLeader.map(span => barOf(span, 'waits'))] }].filter(Boolean);
 }
@@ -101,7 +103,8 @@ function showCharts(incident, steps, lanes, nowMs) {
   const lastMs = incident.ended === null ? Math.max(nowMs - incident.began, steps.at(-1).ms) : steps.at(-1).ms, firstMs = end?.ms ?? lastMs;
   const stages = steps.filter(step => step.ms <= firstMs && step.stage in STAGES && step === steps.find(each => each.stage === step.stage));
   show('lanes', make('h3', {}, end ? 'The failover' : 'The whole incident'), chart(firstMs, stages.map(({ stage, ms }) => ({ name: STAGES[stage], ms })), lanes));
-  show('whole', lastMs > firstMs && [make('h3', {}, 'The whole incident'), chart(lastMs, [], lanes)]);
+  const expiry = incident.sessionExpiry ? [{ name: STAGES['session-ended'], ms: incident.sessionExpiry.afterMs }] : [];
+  show('whole', lastMs > firstMs && [make('h3', {}, 'The whole incident'), chart(lastMs, expiry, lanes)]);
 }
 
 function opener({ number }) {
@@ -137,8 +140,9 @@ export function showFailover(cluster) {
   const whose = ['failure', 'controlled-restart'].includes(incident.kind) ? ` of ${named(affected(incident))}` : '';
   show('failover-title', `${isRecorded ? `Incident ${incident.number}: ${kind(incident)}${whose}` : 'Last failover'}, at ${clock(incident.began)}`);
   show('failover-outage', isRecorded && asSentence(headline));
+  show('failover-session', incident.sessionExpiry && named(incident.sessionExpiry.text));
   show('failover-cause', isRecorded && `Cause: ${asSentence(named(incident.summary))}`);
   show('failover-facts', facts(isRecorded ? others : incident.facts));
-  showCharts(incident, steps, lanesOf(incident, named), cluster.at);
+  showCharts(incident, steps, lanesOf(incident, cluster.moments, named), cluster.at);
   show('steps', table(steps, [['after', step => duration(step.ms), 'n'], ['step', step => named(step.text), 'text bare']]));
 }

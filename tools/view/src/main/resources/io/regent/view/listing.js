@@ -4,6 +4,7 @@ import { get, repeat } from './requests.js';
 import { number } from './units.js';
 
 const PAGE = 20;
+const FORBIDDEN = 403;
 /** Sizes and lag are measured less often than this. */
 const PAUSE_MS = 1000;
 
@@ -21,11 +22,14 @@ function pager({ offset, rows }, total, turnTo) {
  * Keeps the list up to date. The page has an element with the id `noun`s, and the controls in `noun`s-controls.
  *
  * noun: /cluster/`noun`s serves the list, and /cluster/`noun` the details
- * keyField: the field of a row that names it, and the parameter that requests its details
+ * keyField: the field of a row that names it, and the parameter that requests its details. Without it, a row holds its own details
+ * keyOf, title: identify and name a row without such a field
  * columns: those that follow the name, as for table()
  * details: the content of an open row, from its response and a function that makes a pager for a number of rows
+ * footer: what follows the list, from its response
+ * isWanted: whether to poll now, as for repeat()
  */
-export function startListing({ noun, keyField, columns, details }) {
+export function startListing({ noun, keyField, keyOf = row => row[keyField], title = row => name(keyOf(row)), columns, details, footer, isWanted }) {
   const id = `${noun}s`, controls = [...byId(`${id}-controls`).querySelectorAll('input')];
   /** The open rows by name: {offset, response, failure}. */
   const open = new Map();
@@ -35,7 +39,7 @@ export function startListing({ noun, keyField, columns, details }) {
     const own = ++refreshes;
     const wanted = Object.fromEntries(controls.map(input => [input.name, input.type === 'checkbox' ? input.checked : input.value]));
     const [all] = await Promise.allSettled([get(`/cluster/${id}`, { ...wanted, offset, limit: PAGE })]);
-    const shown = (all.value?.rows ?? []).map(row => row[keyField]).filter(key => open.has(key));
+    const shown = (all.value?.rows ?? []).map(keyOf).filter(key => keyField && open.has(key));
     const each = await Promise.allSettled(shown.map(key => get(`/cluster/${noun}`, { [keyField]: key, offset: open.get(key).offset, limit: PAGE })));
     // The user has changed the request meanwhile.
     if (own !== refreshes) return;
@@ -60,21 +64,23 @@ export function startListing({ noun, keyField, columns, details }) {
   const failureNote = reason => reason && make('p', { class: 'troubled' }, `Cannot be updated: ${reason.message.trim()}`);
 
   function opened(row) {
-    const state = open.get(row[keyField]);
+    const state = open.get(keyOf(row));
+    if (!keyField) return state && details(row);
     const turn = first => { state.offset = first; refresh(); };
     return state && [failureNote(state.failure), state.response ? details(state.response, total => pager({ ...state.response, offset: state.offset }, total, turn))
       : !state.failure && note('Loading…')];
   }
 
   function draw() {
-    const opener = row => make('button', { type: 'button', class: 'opener', 'aria-expanded': String(open.has(row[keyField])), onclick: () => toggle(row[keyField]) },
-      name(row[keyField]));
+    if (failure?.cause === FORBIDDEN) return show(id, make('p', {}, failure.message.trim()));
+    const opener = row => make('button', { type: 'button', class: 'opener', 'aria-expanded': String(open.has(keyOf(row))), onclick: () => toggle(keyOf(row)) },
+      title(row));
     const empty = response?.total === 0 ? `There are no ${id}.` : `No ${noun} matches.`;
     show(id, make('div', {}, failureNote(failure), response?.problems.map(problem => make('p', { class: 'soft problem' }, problem))), (response?.total ?? null) === null ? note('Not known yet.') : [
-      table(response.rows, [[noun, opener], ...columns], { key: row => row[keyField], below: opened }) || note(empty),
-      pager(response, response.matching, turnTo)]);
+      table(response.rows, [[noun, opener], ...columns], { key: keyOf, below: opened }) || note(empty),
+      pager(response, response.matching, turnTo)], response && footer?.(response));
   }
 
   for (const input of controls) input.addEventListener('input', () => turnTo(0));
-  repeat(PAUSE_MS, refresh);
+  repeat(PAUSE_MS, refresh, isWanted);
 }

@@ -1,6 +1,7 @@
 // Polls the broker and passes its responses to the parts of the page.
 import { showBrokers } from './brokers.js';
 import { showChanges } from './changes.js';
+import { startClients } from './clients.js';
 import { byId, facts, make, name, note, show, soft, table, troubled } from './dom.js';
 import { showFailover } from './failover.js';
 import { startGroups } from './groups.js';
@@ -13,13 +14,13 @@ import { clock, count, duration, number } from './units.js';
 
 /** Short enough to watch a failover. */
 const CLUSTER_PAUSE_MS = 250;
+/** A hidden page polls too, so that it knows the pages of the other brokers when its own broker fails. */
+const HIDDEN_PAUSE_MS = 15000;
 const DISKS_PAUSE_MS = 2000;
-
-const STAGES = { elected: 'election', loaded: 'reading the state', decided: 'choosing leaders', committed: 'writing to ZooKeeper', announced: 'notifying brokers' };
 
 const WILDCARD = /^(0\.0\.0\.0|\[::\])$/, LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
 
-let lastResponseMs = Date.now(), disks = null;
+let lastRequestMs = 0, lastResponseMs = null, silentSinceMs = null, disks = null;
 /** The last known address of each other broker's page, by id. */
 const otherPages = new Map();
 
@@ -36,7 +37,8 @@ function rememberPages(cluster) {
 
 function silence() {
   const links = [...otherPages].map(([id, href]) => [' ', make('a', { href }, `broker ${id}`)]);
-  return make('p', { class: 'alarm' }, `This broker has not responded since ${clock(lastResponseMs)}. The data below may be out of date.`,
+  return make('p', { class: 'alarm' }, `This broker has not responded since ${clock(silentSinceMs)}.`,
+    lastResponseMs !== null && ` The data below is from ${clock(lastResponseMs)}.`,
     links.length > 0 && [' Try another page:', links]);
 }
 
@@ -51,14 +53,16 @@ function showTransactions({ transactions }) {
 }
 
 function showTerms({ terms }) {
-  const takeover = term => Object.entries(term.stagesMs).map(([stage, ms]) => `${STAGES[stage] ?? stage} ${duration(ms)}`).join(', ')
+  const takeover = term => Object.entries(term.stagesMs).map(([stage, ms]) => `${stage} in ${duration(ms)}`).join(', ')
     || soft(`timed on the page of broker ${term.controller}`);
   show('terms', table(terms, [['controller', term => `broker ${term.controller}`], ['epoch', term => term.epoch], ['since', term => clock(term.since)],
     ['takeover', takeover, 'text']]) || note('Not known yet.'));
 }
 
 async function refresh() {
+  lastRequestMs = Date.now();
   const cluster = await get('/cluster', { troubled: true, limit: 0 }).catch(() => null);
+  silentSinceMs = cluster === null ? silentSinceMs ?? lastRequestMs : null;
   byId('page').classList.toggle('is-stale', cluster === null);
   show('silent', cluster === null && silence());
   if (cluster === null) return;
@@ -71,7 +75,8 @@ async function refresh() {
 }
 
 startNavigation();
-repeat(CLUSTER_PAUSE_MS, refresh);
+repeat(CLUSTER_PAUSE_MS, refresh, () => !document.hidden || Date.now() - lastRequestMs >= HIDDEN_PAUSE_MS);
 repeat(DISKS_PAUSE_MS, async () => { disks = await get('/cluster/disks').catch(() => null); });
 startTopics();
 startGroups();
+startClients();

@@ -1,8 +1,11 @@
 package io.regent.view;
 
+import io.regent.broker.api.routing.ClientsTag;
+import io.regent.broker.api.routing.VersionTag;
 import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.broker.network.usage.ClientReport;
 import io.regent.broker.protocol.RawRequest;
 import io.regent.kafka4.common.message.StreamsGroupDescribeResponseData;
 import io.regent.kafka4.common.protocol.MessageUtil;
@@ -80,6 +83,7 @@ import org.apache.kafka.common.utils.Utils;
 public final class FakeBrokers implements BrokerAccess {
     public static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
     public static final long DISK_BYTES = 1_000_000_000;
+    private static final int TAG_OF_OBSTACLES = 20_001;
     private static final int TAG_OF_WARNINGS = 20_003;
     private static final int TAG_OF_PAGE = 20_006;
 
@@ -110,6 +114,11 @@ public final class FakeBrokers implements BrokerAccess {
 
     /** The URL of a broker's live page. */
     public final Map<Integer, String> pages = new ConcurrentHashMap<>();
+
+    /** The version of Regent that a broker names. */
+    public final Map<Integer, String> versions = new ConcurrentHashMap<>();
+
+    public final Map<Integer, ClientReport> clients = new ConcurrentHashMap<>();
 
     public final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
     public final AtomicInteger openClients = new AtomicInteger();
@@ -260,7 +269,8 @@ public final class FakeBrokers implements BrokerAccess {
                         ? list.getErrorResponse(Errors.NOT_LEADER_OR_FOLLOWER.exception())
                         : listOffsets(list);
             case DescribeLogDirsRequest describe -> logDirs(broker);
-            case ApiVersionsRequest versions -> health(broker);
+            case ApiVersionsRequest wanted ->
+                wanted.data().equals(ClientsTag.request().data()) ? clients(broker) : health(broker);
             case MetadataRequest wanted -> metadata(wanted);
             default -> throw new AssertionError("Unexpected request " + request);
         };
@@ -275,6 +285,16 @@ public final class FakeBrokers implements BrokerAccess {
         if (pages.containsKey(broker)) {
             response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_PAGE, Utils.utf8(pages.get(broker))));
         }
+        if (versions.containsKey(broker)) {
+            response.unknownTaggedFields().addFirst(new RawTaggedField(TAG_OF_OBSTACLES, new byte[0]));
+            VersionTag.addTo(response, versions.get(broker));
+        }
+        return new ApiVersionsResponse(response);
+    }
+
+    private ApiVersionsResponse clients(int broker) {
+        ApiVersionsResponseData response = new ApiVersionsResponseData();
+        ClientsTag.addTo(response, clients.getOrDefault(broker, ClientReport.Missing.UNSUPPORTED));
         return new ApiVersionsResponse(response);
     }
 

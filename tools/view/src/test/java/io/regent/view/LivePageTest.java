@@ -70,8 +70,11 @@ class LivePageTest {
 
     @BeforeEach
     void serve() throws IOException {
-        endpoint = new HttpAdminEndpoint()
-                .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), AdminEndpoint.Protection.NONE);
+        serve(AdminEndpoint.Protection.NONE);
+    }
+
+    private void serve(AdminEndpoint.Protection protection) throws IOException {
+        endpoint = new HttpAdminEndpoint().serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), protection);
         endpoint.show(cluster.insight());
     }
 
@@ -309,6 +312,59 @@ class LivePageTest {
     }
 
     @Test
+    void eachLiveBrokerShowsItsVersionUnlessItHangs() {
+        cluster.brokers.versions.putAll(Map.of(2, "1.2.0", 3, "1.2.0"));
+        cluster.brokers.hung.add(3);
+        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
+        browser.open(endpoint.url(), 1000, 900);
+
+        await("[data-broker='1']", "Regent");
+        await("[data-broker='2']", "Regent 1.2.0");
+        assertThat(browser.text("[data-broker='3']"))
+                .contains("version not known")
+                .doesNotContain("Regent", "Kafka");
+    }
+
+    @Test
+    void clientsAreShownAsTextWithTheirCoverageAndFilteredByTopic() {
+        String markup = "<img src=x>";
+        openShop();
+        cluster.brokers.clients.put(
+                1, SampleClients.listing(0, SampleClients.TILL, SampleClients.reader(markup, "other")));
+        cluster.brokers.clients.put(
+                2, SampleClients.listing(1_200, SampleClients.reader("long-".repeat(50), "orders")));
+        browser.open(endpoint.url() + "#/clients", 1400, 900);
+
+        await("#clients", markup);
+        assertThat(browser.driver().findElements(By.cssSelector("main img"))).isEmpty();
+        for (String text :
+                List.of("User:shop", "10.0.0.7", "Produce v1", "acks=1", "4.2 MB in", "librdkafka", "2.6.0")) {
+            await("#clients table", text);
+        }
+        for (String text : List.of("watching since", "1,200", "cannot tell: Kafka")) {
+            await("#clients [data-key=coverage]", text);
+        }
+        click("#clients .opener");
+        await("#clients .details", "Seen by broker 1");
+        assertReadable("clients");
+
+        browser.driver().findElement(By.cssSelector("#clients-controls input")).sendKeys("orders");
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(browser.text("#clients")).contains("till").doesNotContain(markup));
+    }
+
+    @Test
+    void withAnAuthorizerAndNoLoginThePageSaysHowToGetTheClients() throws IOException {
+        endpoint.close();
+        serve(new AdminEndpoint.Protection(Optional.empty(), List.of(), true));
+        browser.open(endpoint.url() + "#/clients", 1000, 900);
+
+        await("#clients", "Set regent.admin.users, or run \"regent clients\"");
+    }
+
+    @Test
     void unevenLeadersGetARemark() {
         List<Integer> all = List.of(1, 2, 3);
         cluster.announce(
@@ -411,7 +467,7 @@ class LivePageTest {
 
         await("#verdict b", "Broker 2 is down.");
         await("#failover-outage", "22 partitions had no working leader for 2.4 s.");
-        assertThat(browser.text("#lanes")).containsSubsequence("fault", "0 ms", "declared dead", "2.3 s", "2.4 s");
+        assertThat(browser.text("#lanes")).containsSubsequence("fault", "0 ms", "suspected", "2.3 s", "2.4 s");
         assertThat(browser.text("#failover")).doesNotContain("node", "100 ms", "no leader", "longest");
         assertThat(box("#whole", "bottom")).isLessThan(900);
         assertThat(box("#lanes .dead", "left")).isEqualTo(box("#lanes .waits", "left"));
@@ -449,8 +505,59 @@ class LivePageTest {
                 new Step(ms + 200, Stage.ANNOUNCED, 3, 2));
         browser.open(endpoint.url(), 1280, 900);
 
-        await("#lanes", "brokers know");
+        await("#lanes", "announced");
         assertThat(box("#lanes .rules", "left")).isLessThan(box("#lanes .dead", "left"));
+    }
+
+    @Test
+    void aKilledControllerIsDrawnAsTheControllerBeforeItsIncidentIsRecorded() {
+        cluster.elect(2);
+        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
+        cluster.elect(3);
+        cluster.announce(List.of(1, 3), orders(1, 3));
+        browser.open(endpoint.url(), 1280, 900);
+
+        await("#lanes", "broker 2");
+        assertThat(box("#lanes .rules", "left")).isLessThan(box("#lanes .dead", "left"));
+    }
+
+    @Test
+    void theFirstScreenNamesRegentAndSaysWhenKafkaWouldHaveNoticed() {
+        openShop();
+        announceShop(1, 3);
+        long ms = System.currentTimeMillis() - 25_000;
+        cluster.record(
+                new Step(ms, Stage.VERDICT, 2, 1, 0, "its connections closed"),
+                new Step(ms + 50, Stage.ELECTED, 1, 2),
+                new Step(ms + 150, Stage.LEADERS_MOVED, 1, 2, 22, ""),
+                new Step(ms + 200, Stage.ANNOUNCED, 1, 2),
+                new Step(ms + 18_207, Stage.SESSION_ENDED, 2, 1));
+        browser.open(endpoint.url(), 1280, 900);
+
+        await("#failover-session", "session of broker 2 ended after 18.2 s, which is when Kafka would have noticed.");
+        assertThat(browser.text("h1")).startsWith("Regent");
+        assertThat(browser.text("#whole")).containsSubsequence("session ended", "18.2 s");
+        assertThat(box("#whole", "bottom")).isLessThan(900);
+        assertReadable("session-ended");
+    }
+
+    @Test
+    void aHiddenPageLearnsOfOtherPagesAndDatesTheSilenceFromItsFirstFailedRequest() {
+        cluster.announce(List.of(1, 2, 3), orders(1, 2, 3));
+        browser.open(endpoint.url(), 1000, 900);
+        await("#verdict", "healthy");
+        browser.driver().executeScript("""
+                Object.defineProperty(document, 'hidden', { value: true });
+                let nowMs = Date.now();
+                Date.now = () => nowMs += 60000;""");
+
+        cluster.brokers.pages.put(2, "http://127.0.0.1:9602/");
+        cluster.brokers.warnings.put(2, "two");
+        await("#verdict", "1 warning");
+        endpoint.close();
+
+        await("#silent", "Try another page: broker 2");
+        assertThat(browser.text("#silent")).containsPattern("since ([^.]+)\\. The data below is from (?!\\1)");
     }
 
     @Test

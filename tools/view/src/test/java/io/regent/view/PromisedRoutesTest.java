@@ -53,6 +53,7 @@ class PromisedRoutesTest {
             "/cluster/topic?name=sound",
             "/cluster/groups",
             "/cluster/group?id=billing",
+            "/cluster/clients",
             "/cluster/disks");
 
     private final FakeCluster cluster = new FakeCluster();
@@ -84,6 +85,9 @@ class PromisedRoutesTest {
         cluster.brokers.groups.put(
                 "billing", new FakeBrokers.StoredGroup(Map.of(sound, 0L), Map.of("one", List.of(sound))));
         cluster.brokers.failedDisk.add(1);
+        cluster.brokers.versions.put(5, "1.2.0");
+        cluster.brokers.clients.put(
+                1, SampleClients.listing(0, SampleClients.TILL, SampleClients.reader("one", "sound")));
         cluster.record(
                 new Step(1_000, Stage.VERDICT, 2, 1, 0, "its connections closed"),
                 new Step(1_005, Stage.ZOOKEEPER_LOST, 1, 0, 0, "node 1"),
@@ -92,7 +96,11 @@ class PromisedRoutesTest {
                 new Step(1_060, Stage.LEADERS_MOVED, 1, 2, 4, ""),
                 new Step(1_090, Stage.ANNOUNCED, 1, 2),
                 new Step(5_000, Stage.UNCLEAN_START, 2, 2),
-                new Step(6_000, Stage.IN_SYNC, 1, 2));
+                new Step(6_000, Stage.IN_SYNC, 1, 2),
+                new Step(10_000_000, Stage.VERDICT, 3, 1),
+                new Step(10_018_000, Stage.SESSION_ENDED, 3, 1),
+                new Step(10_030_000, Stage.UNCLEAN_START, 3, 2),
+                new Step(10_031_000, Stage.IN_SYNC, 1, 2));
         endpoint = new HttpAdminEndpoint()
                 .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), AdminEndpoint.Protection.NONE);
         endpoint.show(cluster.insight());
@@ -106,7 +114,7 @@ class PromisedRoutesTest {
         awaitLeaderless(0);
         cluster.die(2);
         cluster.announce(
-                List.of(1),
+                List.of(1, 5),
                 List.of(
                         state("orders", 0, 1, List.of(1), List.of(2, 1)),
                         state("orders", 1, -1, List.of(2), List.of(2, 4))));

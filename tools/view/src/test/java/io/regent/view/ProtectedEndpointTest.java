@@ -79,7 +79,7 @@ class ProtectedEndpointTest {
         endpoint = new HttpAdminEndpoint()
                 .serve(
                         InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                        new AdminEndpoint.Protection(Optional.of(tls::newEngine), List.of(new Password(USER))));
+                        new AdminEndpoint.Protection(Optional.of(tls::newEngine), List.of(new Password(USER)), true));
         endpoint.show(cluster.insight());
     }
 
@@ -102,7 +102,7 @@ class ProtectedEndpointTest {
         serve(Map.of());
 
         assertThat(endpoint.url()).startsWith("https://");
-        for (String path : List.of("/", "/metrics", "/cluster")) {
+        for (String path : List.of("/", "/metrics", "/cluster", "/cluster/clients")) {
             assertThat(get(path).headers().firstValue("WWW-Authenticate")).contains(BasicLogin.CHALLENGE);
             assertThat(get(path, "ops:pass").statusCode()).isEqualTo(401);
             assertThat(get(path, USER).statusCode()).isEqualTo(200);

@@ -29,9 +29,10 @@ public interface AdminEndpoint {
      *
      * @param tls makes a server's engine for each connection, on any thread; empty for plain HTTP
      * @param users each as name:password; empty if no login is needed
+     * @param hasAuthorizer whether the node enforces ACLs; clients are then shown only if there are {@code users}
      */
-    record Protection(Optional<Supplier<SSLEngine>> tls, List<Password> users) {
-        public static final Protection NONE = new Protection(Optional.empty(), List.of());
+    record Protection(Optional<Supplier<SSLEngine>> tls, List<Password> users, boolean hasAuthorizer) {
+        public static final Protection NONE = new Protection(Optional.empty(), List.of(), false);
     }
 
     /** An endpoint that serves until it is closed. */

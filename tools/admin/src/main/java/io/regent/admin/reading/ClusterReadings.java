@@ -1,6 +1,5 @@
 package io.regent.admin.reading;
 
-import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,7 @@ public final class ClusterReadings implements AutoCloseable {
     private final Reading<Groups> ownGroups;
     private final Reading<ClusterClients> clients;
     private final Reading<Logs> logs;
-    private final Reading<Map<Integer, HealthReport>> health;
+    private final Reading<Map<Integer, NodeReport>> health;
 
     /** @param clockMs a monotonic clock, with any origin */
     public ClusterReadings(BrokerInsight node, LongSupplier clockMs) {
@@ -75,7 +74,7 @@ public final class ClusterReadings implements AutoCloseable {
     }
 
     /** The reports of the other brokers, by id. */
-    public Reading<Map<Integer, HealthReport>> health() {
+    public Reading<Map<Integer, NodeReport>> health() {
         return health;
     }
 

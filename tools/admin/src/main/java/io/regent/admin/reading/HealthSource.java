@@ -1,21 +1,16 @@
 package io.regent.admin.reading;
 
-import io.regent.admin.reading.BrokerCalls.Peer;
 import io.regent.admin.reading.BrokerCalls.Question;
-import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.broker.metadata.MetadataSnapshot;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 
-/** Reads the {@link HealthReport} of each other live broker. A broker that does not respond in time has no report. */
-final class HealthSource implements Reading.Source<Map<Integer, HealthReport>> {
+/** Reads the {@link NodeReport} of each other live broker. A broker that does not respond in time has no report. */
+final class HealthSource implements Reading.Source<Map<Integer, NodeReport>> {
     private final int self;
     private final Supplier<Optional<VisibleMetadata>> layouts;
     private final BrokerCalls brokers;
@@ -27,7 +22,7 @@ final class HealthSource implements Reading.Source<Map<Integer, HealthReport>> {
     }
 
     @Override
-    public Optional<Map<Integer, HealthReport>> read() throws InterruptedException {
+    public Optional<Map<Integer, NodeReport>> read() throws InterruptedException {
         Optional<VisibleMetadata> layout = layouts.get();
         if (layout.isEmpty()) {
             return Optional.empty();
@@ -37,14 +32,8 @@ final class HealthSource implements Reading.Source<Map<Integer, HealthReport>> {
                 .map(BrokerMetadata::id)
                 .filter(id -> id != self)
                 .toList();
-        Question<HealthReport> question = new Question<>("health", 0, HealthSource::reportOf);
+        Question<NodeReport> question = new Question<>("health", 0, NodeReport::read);
         return Optional.of(brokers.ask(question, now, others, new ArrayList<>()));
-    }
-
-    private static HealthReport reportOf(Peer broker) throws IOException {
-        ApiVersionsRequest request = HealthReport.request();
-        var builder = new ApiVersionsRequest.Builder(request.data(), request.version(), request.version());
-        return HealthReport.in(broker.send(builder, ApiVersionsResponse.class).data());
     }
 
     @Override

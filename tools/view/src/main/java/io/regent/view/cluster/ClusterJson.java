@@ -10,17 +10,21 @@ import io.regent.admin.health.HealthReports;
 import io.regent.admin.health.IncidentLanes;
 import io.regent.admin.health.IncidentText;
 import io.regent.admin.health.Overview;
+import io.regent.admin.health.SessionExpiry;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.reading.ClusterReadings;
 import io.regent.admin.reading.Latest;
+import io.regent.admin.reading.NodeReport;
 import io.regent.admin.reading.Reading;
+import io.regent.admin.reading.Software;
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.common.HealthFinding;
+import io.regent.common.RegentVersion;
 import io.regent.controller.status.NoticedDeath;
 import io.regent.metadata.Finding;
 import io.regent.metadata.ForeignRate;
@@ -59,7 +63,7 @@ public final class ClusterJson implements AutoCloseable {
 
     private final BrokerInsight broker;
     private final Supplier<HealthReport> health;
-    private final Reading<Map<Integer, HealthReport>> healthOfOthers;
+    private final Reading<Map<Integer, NodeReport>> healthOfOthers;
     private final ClusterHistory history;
     private final Terms terms;
     private final ClusterGauges gauges;
@@ -121,15 +125,14 @@ public final class ClusterJson implements AutoCloseable {
         Overview overview = history.overview();
         MetadataSnapshot now = overview.snapshot();
         OptionalLong cutOffMs = broker.zooKeeperUnreachableSinceMs().get();
-        Map<Integer, HealthReport> reports = new LinkedHashMap<>();
-        reports.put(broker.brokerId(), health.get().unrestricted());
+        Map<Integer, NodeReport> reports = new LinkedHashMap<>();
+        reports.put(
+                broker.brokerId(),
+                new NodeReport(health.get().unrestricted(), Software.regent(RegentVersion.current())));
         healthOfOthers.get().ifPresent(sample -> reports.putAll(sample.value()));
         var brokers = Maps.transformEntries(
                 overview.brokers(),
-                (id, load) -> broker(id, load, now)
-                        .with(
-                                "page",
-                                reports.getOrDefault(id, HealthReport.NONE).page())
+                (id, load) -> broker(id, load, now, Optional.ofNullable(reports.get(id)))
                         .with(OperationsJson.marks(operations, id)));
         Document.of("at", System.currentTimeMillis())
                 .with("clusterId", broker.clusterId())
@@ -143,7 +146,11 @@ public final class ClusterJson implements AutoCloseable {
                                 : null)
                 .with("findings", Lists.transform(broker.controller().findings(), ClusterJson::finding))
                 .with("writeObstacles", HealthFinding.sentences(health.get().obstacles()))
-                .with("health", health(HealthReports.of(List.copyOf(reports.values()))))
+                .with(
+                        "health",
+                        health(HealthReports.of(reports.values().stream()
+                                .map(NodeReport::health)
+                                .toList())))
                 .with("brokers", brokers.values())
                 .with("partitions", partitions(overview, query))
                 .with("reassignments", RouteFields.objects(moving.join(), move -> ReassignmentsJson.of(move, now)))
@@ -249,7 +256,7 @@ public final class ClusterJson implements AutoCloseable {
                 .with("remedy", finding.remedy());
     }
 
-    private Document broker(int id, Overview.Load load, MetadataSnapshot now) {
+    private Document broker(int id, Overview.Load load, MetadataSnapshot now, Optional<NodeReport> report) {
         Optional<Node> node =
                 history.lastSeen(id).flatMap(seen -> seen.node(broker.listener().value()));
         return Document.of("id", id)
@@ -259,7 +266,9 @@ public final class ClusterJson implements AutoCloseable {
                 .with("leads", load.leads())
                 .with("preferred", load.preferred())
                 .with("stores", load.stores())
-                .with("offline", load.offline());
+                .with("offline", load.offline())
+                .with(Software.fields(report.map(NodeReport::software)))
+                .with("page", report.flatMap(found -> found.health().page()));
     }
 
     private static Document state(PartitionMetadata state, boolean isLed, List<Integer> inSync) {
@@ -298,6 +307,7 @@ public final class ClusterJson implements AutoCloseable {
                 .limit(SHOWN_INCIDENTS)
                 .map(incident -> IncidentText.document(incident, nowMs)
                         .with("facts", IncidentText.facts(incident, nowMs))
+                        .with("sessionExpiry", SessionExpiry.of(incident, nowMs).map(ClusterJson::expiry))
                         .with(
                                 "withoutLeader",
                                 Lists.transform(IncidentLanes.withoutLeader(incident), JsonValues::fields))
@@ -315,6 +325,10 @@ public final class ClusterJson implements AutoCloseable {
                                                                 .toList()))
                                         .toList()))
                 .toList();
+    }
+
+    private static Document expiry(SessionExpiry expiry) {
+        return Document.of("afterMs", expiry.afterMs()).with("text", expiry.text());
     }
 
     private static Document death(NoticedDeath death) {

@@ -17,8 +17,6 @@ public final class GroupsJson {
     /** The groups in the summary: enough to see who lags. */
     private static final ClusterQuery SUMMARY = new ClusterQuery("", false, 0, 10);
 
-    private static final List<String> NOT_READ = List.of("The brokers have not reported yet");
-
     private final Reading<Groups> reading;
 
     GroupsJson(Reading<Groups> reading) {
@@ -75,7 +73,7 @@ public final class GroupsJson {
     }
 
     private static Document head(Optional<Reading.Sample<Groups>> sample) {
-        List<String> problems = sample.map(found -> found.value().problems()).orElse(NOT_READ);
+        List<String> problems = sample.map(found -> found.value().problems()).orElse(RouteFields.NOT_READ);
         return RouteFields.times(sample).with("complete", problems.isEmpty()).with("problems", problems);
     }
 

@@ -9,6 +9,8 @@ import java.util.function.Function;
 
 /** The fields that several routes have in common. */
 final class RouteFields {
+    static final List<String> NOT_READ = List.of("The brokers have not reported yet");
+
     private RouteFields() {}
 
     static <T> Optional<List<Document>> objects(Optional<List<T>> elements, Function<T, Document> fields) {

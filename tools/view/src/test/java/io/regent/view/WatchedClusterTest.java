@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.regent.admin.reading.Software;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.StartupException;
+import io.regent.common.RegentVersion;
 import io.regent.local.LocalAuthority;
 import io.regent.local.LocalSecurity;
 import io.regent.metadata.BrokerMarks;
@@ -19,7 +21,10 @@ import io.regent.testing.Tables;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.Curators;
 import io.regent.zk.client.ZkSecurity;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,10 +52,15 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,6 +79,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchedClusterTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int BROKERS = 3;
+    private static final String OUTDATED_CLIENT = "outdated-till";
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
 
     /** Stores when the page first named another controller than this one. */
@@ -217,6 +228,7 @@ class WatchedClusterTest {
     @Test
     void everyPromisedMetricHasItsNameTypeAndLabels() throws Exception {
         produceWithQuota();
+        sendOutdatedRequest();
         Awaitility.await()
                 .atMost(SOON)
                 .untilAsserted(
@@ -260,6 +272,57 @@ class WatchedClusterTest {
                                         cluster(broker).at("/terms/0/stagesMs").fieldNames())
                                 .toIterable()
                                 .contains("elected", "loaded", "decided", "committed", "announced")));
+    }
+
+    @Test
+    void everyNodeKnowsTheVersionsOfAllAndExportsItsOwn() {
+        String version = RegentVersion.current();
+        String software = "Regent " + Software.regent(version).version().orElse(null);
+
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertThat(BROKER_PROCESSES).allSatisfy(broker -> {
+                    assertThat(ServedCluster.columns(cluster(broker).get("brokers"), "software", "version"))
+                            .containsOnly(software);
+                    assertThat(broker.get("metrics").body())
+                            .contains("kafka_server_kafkaserver_regentversion{version=\"" + version + "\"} 1");
+                }));
+    }
+
+    @Test
+    void aNodeWithAnAuthorizerAndNoLoginRevealsOnlyTheSoftwareOfAnOutdatedClient() throws Exception {
+        BrokerProcess open = BROKER_PROCESSES.getFirst();
+        BrokerProcess secured = BROKER_PROCESSES.getLast();
+        sendOutdatedRequest();
+
+        Awaitility.await().atMost(SOON).untilAsserted(() -> {
+            assertThat(open.get("cluster/clients").body()).contains(OUTDATED_CLIENT, "ListOffsets v0");
+            assertThat(secured.get("metrics").body())
+                    .containsPattern(
+                            "deprecatedrequests_total\\{request=\"ListOffsets\",version=\"0\",client_software_name=.*} [1-9]")
+                    .doesNotContain(OUTDATED_CLIENT, "ANONYMOUS");
+        });
+        assertThat(secured.get("cluster/clients").statusCode()).isEqualTo(403);
+        assertThat(secured.get("cluster").body()).doesNotContain(OUTDATED_CLIENT);
+    }
+
+    /** Sends each broker a request in a version that Kafka 4 lacks. Some series exist only after such a request. */
+    private static void sendOutdatedRequest() throws IOException {
+        RequestHeader header = new RequestHeader(ApiKeys.LIST_OFFSETS, (short) 0, OUTDATED_CLIENT, 1);
+        byte[] request = Utils.toArray(RequestUtils.serialize(
+                header.data(),
+                header.headerVersion(),
+                new ListOffsetsRequestData().setReplicaId(-1),
+                header.apiVersion()));
+        for (BrokerProcess broker : BROKER_PROCESSES) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), Utils.getPort(broker.address))) {
+                socket.setSoTimeout((int) SOON.toMillis());
+                DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+                out.writeInt(request.length);
+                out.write(request);
+                assertThat(socket.getInputStream().read()).isNotNegative();
+            }
+        }
     }
 
     /** A client has metrics only while it has a quota, which reaches the brokers some time after it is set. */

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.connect.ActiveController;
 import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.OperatorSteps;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +42,7 @@ class RegentControllerIT {
             operator.createTopic();
             try (AckedLoad load = AckedLoad.inLargeBursts(cluster.nodes(), OperatorSteps.TOPIC)) {
                 load.awaitMore(200);
+                commandsListBothKindsOfBrokers();
                 operator.expandTopic();
                 operator.changeConfigAndAwaitItsEffect();
                 operator.shutDownAndRestart(KAFKA, load);
@@ -69,5 +72,17 @@ class RegentControllerIT {
             }
         }
         assertThat(cluster.errorsOf(REGENT)).as("errors of Regent").isEmpty();
+    }
+
+    private static void commandsListBothKindsOfBrokers() {
+        TypedCommands commands =
+                new TypedCommands("--timeout 60s -b " + cluster.nodes().bootstrap());
+        Awaitility.await().atMost(ItCluster.TIMEOUT).untilAsserted(() -> {
+            assertThat(commands.succeed("brokers"))
+                    .containsPattern("broker, active controller +Regent ")
+                    .contains("Kafka 3.9.x on 2,3");
+            assertThat(commands.succeed("clients --topic " + OperatorSteps.TOPIC))
+                    .contains("apache-kafka-java", "Broker 1 has watched since", "the clients of brokers 2,3 (Kafka");
+        });
     }
 }

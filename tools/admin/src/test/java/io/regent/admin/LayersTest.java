@@ -24,6 +24,7 @@ class LayersTest {
                         "io.regent.admin.groups",
                         "io.regent.admin.health",
                         "io.regent.admin.operations",
+                        "io.regent.admin.inventory",
                         "io.regent.admin.config",
                         "io.regent.admin.users",
                         "io.regent.admin.silences",

@@ -14,6 +14,8 @@ import io.regent.cli.feature.FeatureCommand;
 import io.regent.cli.group.GroupCommand;
 import io.regent.cli.health.HealthCommand;
 import io.regent.cli.incidents.IncidentsCommand;
+import io.regent.cli.inventory.BrokersCommand;
+import io.regent.cli.inventory.ClientsCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
 import io.regent.cli.migrate.MigrateCommand;
 import io.regent.cli.quota.QuotaCommand;
@@ -56,6 +58,8 @@ final class RegentCommand implements Callable<Integer> {
             AclCommand.class,
             QuotaCommand.class,
             HealthCommand.class,
+            BrokersCommand.class,
+            ClientsCommand.class,
             ConfigCommand.class,
             TransactionCommand.class,
             FeatureCommand.class,

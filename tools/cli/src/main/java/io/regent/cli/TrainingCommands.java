@@ -27,6 +27,8 @@ final class TrainingCommands {
             "group reset training --to beginning",
             "health",
             "health --json",
+            "brokers",
+            "clients",
             "config describe --broker 1",
             "user list",
             "quota list",

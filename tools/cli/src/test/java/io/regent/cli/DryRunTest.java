@@ -68,6 +68,8 @@ class DryRunTest {
             "transaction list",
             "transaction describe",
             "health",
+            "brokers",
+            "clients",
             "feature list",
             "disks list",
             "replicas plan",

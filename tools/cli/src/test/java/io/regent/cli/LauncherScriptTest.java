@@ -189,6 +189,8 @@ class LauncherScriptTest {
                 "acl",
                 "quota",
                 "health",
+                "brokers",
+                "clients",
                 "feature",
                 "disks",
                 "config",

@@ -27,6 +27,7 @@ class LayersTest {
                         "io.regent.cli.feature",
                         "io.regent.cli.disks",
                         "io.regent.cli.health",
+                        "io.regent.cli.inventory",
                         "io.regent.cli.records",
                         "io.regent.cli.migrate",
                         "io.regent.cli.znodes",

@@ -206,6 +206,15 @@ public enum Problem {
             Level.WARNING,
             "These logs have records in a format from before Kafka 0.11, which Kafka 4 reads but no longer writes",
             "Check that all their clients are from Kafka 2.1 or newer."),
+    CLIENT_OUTDATED(
+            Level.WARNING,
+            "These clients have used request versions that Kafka 4 will refuse",
+            "Upgrade them before the migration. \"regent clients\" shows their topics and their last use."),
+    CLIENTS_UNKNOWN(
+            Level.WARNING,
+            "The clients of these brokers could not be checked",
+            "Make sure that all clients support the protocol of Kafka 2.1 or newer. \"regent clients\" can ask Regent's brokers with another login,"
+                    + " and Kafka has the metric DeprecatedRequestsPerSec from 3.7 on."),
     TIERED_RETENTION(
             Level.WARNING,
             "These tiered topics take their retention time from the properties, and the disks cannot show whether it keeps their offloaded records",

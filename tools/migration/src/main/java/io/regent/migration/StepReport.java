@@ -47,6 +47,10 @@ public final class StepReport {
         counts = snapshot.counts();
     }
 
+    public boolean has(Problem problem) {
+        return problems.containsKey(problem);
+    }
+
     public boolean hasErrors() {
         return problems.keySet().stream().anyMatch(Problem::isError);
     }

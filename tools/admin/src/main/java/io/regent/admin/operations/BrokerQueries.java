@@ -199,7 +199,7 @@ public final class BrokerQueries {
      * Among the listeners with the settings' security protocol, the one that their {@code bootstrap.servers} name, else
      * the first.
      */
-    private Optional<Endpoint> endpoint(BrokerRegistration broker) {
+    public Optional<Endpoint> endpoint(BrokerRegistration broker) {
         List<String> bootstrap = Splitter.on(',')
                 .trimResults()
                 .splitToList(settings.kafka().getOrDefault(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, ""));

@@ -54,18 +54,23 @@ public final class Discovery {
      * @throws CommandFailure if the broker does not name its ZooKeeper, or that cannot be used from this host
      */
     public static OperatedCluster zooKeeperOf(ClusterClient client) {
-        Optional<String> id = Optional.ofNullable(client.metadata(List.of()).clusterId());
-        ClientSettings settings = client.destination()
-                .settings()
-                .withBootstrap(Lists.transform(client.contact().brokers(), Contact::addressOf));
         try {
-            return open(connectString(client), settings, id);
+            return openZooKeeperOf(client);
         } catch (CommandFailure e) {
             throw new CommandFailure(
                     "this command needs ZooKeeper, and cannot reach it through a broker (" + e.getMessage()
                             + "); give --zookeeper instead of --bootstrap-server",
                     e);
         }
+    }
+
+    /** As {@link #zooKeeperOf}, for a command that can do without ZooKeeper. A failure gives only its reason. */
+    public static OperatedCluster openZooKeeperOf(ClusterClient client) {
+        Optional<String> id = Optional.ofNullable(client.metadata(List.of()).clusterId());
+        ClientSettings settings = client.destination()
+                .settings()
+                .withBootstrap(Lists.transform(client.contact().brokers(), Contact::addressOf));
+        return open(connectString(client), settings, id);
     }
 
     private static String connectString(ClusterClient client) {

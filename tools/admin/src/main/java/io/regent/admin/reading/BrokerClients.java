@@ -1,5 +1,6 @@
 package io.regent.admin.reading;
 
+import io.regent.admin.connect.Background;
 import io.regent.broker.api.routing.ClientsTag;
 import io.regent.broker.group.outline.CoordinatorClient;
 import io.regent.broker.network.usage.ClientReport;
@@ -9,7 +10,6 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
-import io.regent.admin.connect.Background;
 
 /** The clients of one broker, or why they are not known. Immutable. */
 public sealed interface BrokerClients {
@@ -65,6 +65,7 @@ public sealed interface BrokerClients {
 
     /** Waits for a call that has a timeout. */
     static BrokerClients await(CompletableFuture<BrokerClients> call) {
-        return call.exceptionally(failure -> Unknown.failed(Background.reason(failure))).join();
+        return call.exceptionally(failure -> Unknown.failed(Background.reason(failure)))
+                .join();
     }
 }

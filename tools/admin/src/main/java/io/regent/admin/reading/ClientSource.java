@@ -1,14 +1,14 @@
 package io.regent.admin.reading;
 
 import com.google.common.collect.Maps;
+import io.regent.admin.reading.BrokerCalls.Question;
 import io.regent.broker.metadata.BrokerMetadata;
+import io.regent.broker.metadata.MetadataSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import io.regent.admin.reading.BrokerCalls.Question;
-import io.regent.broker.metadata.MetadataSnapshot;
 
 /** Reads the clients of all live brokers. */
 record ClientSource(Supplier<Optional<VisibleMetadata>> layouts, BrokerCalls brokers)

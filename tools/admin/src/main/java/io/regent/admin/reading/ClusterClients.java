@@ -3,7 +3,11 @@ package io.regent.admin.reading;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
+import io.regent.admin.reading.BrokerClients.Listed;
+import io.regent.admin.reading.BrokerClients.Unknown;
+import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.usage.ClientIdentity;
 import io.regent.broker.network.usage.ClientUsage;
 import java.time.Duration;
@@ -20,10 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.requests.MetadataResponse;
-import io.regent.admin.output.Document;
-import io.regent.admin.reading.BrokerClients.Listed;
-import io.regent.admin.reading.BrokerClients.Unknown;
-import io.regent.broker.metadata.MetadataSnapshot;
 
 /**
  * The clients that the brokers of a cluster remember. Immutable.
@@ -60,7 +60,9 @@ public record ClusterClients(List<SeenClient> all, SortedMap<Integer, BrokerClie
         metadata.brokers().forEach(node -> calls.put(node.id(), cluster.ask(node, BrokerClients::read, wait)));
         return of(
                 Maps.transformValues(calls, BrokerClients::await),
-                Sets.union(withReplicas(ClusterClient.snapshot(metadata)), cluster.destination().expectedBrokers()));
+                Sets.union(
+                        withReplicas(ClusterClient.snapshot(metadata)),
+                        cluster.destination().expectedBrokers()));
     }
 
     static Set<Integer> withReplicas(MetadataSnapshot now) {
@@ -87,7 +89,8 @@ public record ClusterClients(List<SeenClient> all, SortedMap<Integer, BrokerClie
     /** Whether every broker has listed all clients that it has seen since its start. */
     public boolean isComplete() {
         return brokers.values().stream()
-                .allMatch(broker -> broker instanceof Listed listed && listed.listing().dropped() == 0);
+                .allMatch(broker ->
+                        broker instanceof Listed listed && listed.listing().dropped() == 0);
     }
 
     /** Names the brokers that cannot tell, with one entry for each reason, such as "brokers 1,2 (down)". */
@@ -95,7 +98,8 @@ public record ClusterClients(List<SeenClient> all, SortedMap<Integer, BrokerClie
         Map<String, List<Integer>> byReason = new LinkedHashMap<>();
         brokers.forEach((id, broker) -> {
             if (broker instanceof Unknown unknown) {
-                byReason.computeIfAbsent(unknown.reason(), reason -> new ArrayList<>()).add(id);
+                byReason.computeIfAbsent(unknown.reason(), reason -> new ArrayList<>())
+                        .add(id);
             }
         });
         return byReason.entrySet().stream()
@@ -103,7 +107,9 @@ public record ClusterClients(List<SeenClient> all, SortedMap<Integer, BrokerClie
                 .toList();
     }
 
-    /** Returns a JSON object for each broker: since when it has watched and what it has dropped, or why it cannot tell. */
+    /**
+     * Returns a JSON object for each broker: since when it has watched and what it has dropped, or why it cannot tell.
+     */
     public List<Document> coverage() {
         return brokers.keySet().stream().map(this::coverageOf).toList();
     }

@@ -1,17 +1,17 @@
 package io.regent.admin.reading;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.regent.admin.output.Document;
 import io.regent.broker.network.usage.ClientIdentity;
 import io.regent.broker.network.usage.ClientUsage;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import com.google.common.collect.ImmutableSortedSet;
-import io.regent.admin.output.Document;
 
 /**
  * The {@link ClientUsage} of one client on all brokers together. Times are by the reader's clock. Immutable.
@@ -79,7 +79,9 @@ public record SeenClient(
         return written.containsKey(topic) || read.containsKey(topic);
     }
 
-    /** Leaves out the other topics. The last use becomes that of this topic, unless a later one may have been dropped. */
+    /**
+     * Leaves out the other topics. The last use becomes that of this topic, unless a later one may have been dropped.
+     */
     SeenClient onlyWith(String topic) {
         return new SeenClient(
                 identity,

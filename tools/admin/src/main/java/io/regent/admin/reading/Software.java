@@ -10,8 +10,8 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The program that a node runs. Kafka's brokers and those of Regent 1.1.0 and older do not name their version, so it
- * is narrowed down by what they support. Immutable.
+ * The program that a node runs. Kafka's brokers and those of Regent 1.1.0 and older do not name their version, so it is
+ * narrowed down by what they support. Immutable.
  *
  * @param name {@link #REGENT} or {@link #KAFKA}
  * @param version a release such as "1.1.0", or a range such as "3.9.x" or "3.5 to 3.6"; empty if it is not known
@@ -46,7 +46,7 @@ public record Software(String name, Optional<String> version, boolean isExact) {
             new Marker(ApiKeys.JOIN_GROUP, 7, "2.5.x"),
             new Marker(ApiKeys.PRODUCE, 8, "2.4.x"));
 
-    /** Returns Regent in the version that a node names, which is "unknown" unless it runs from its jars. */
+    /** Returns Regent in the version that a node names, which is "unknown" unless Maven has built it. */
     public static Software regent(String version) {
         Optional<String> known = Optional.of(version).filter(named -> !named.equals("unknown"));
         return new Software(REGENT, known, known.isPresent());
@@ -55,7 +55,9 @@ public record Software(String name, Optional<String> version, boolean isExact) {
     /** Reads the response to {@link HealthReport#request}. */
     public static Software in(ApiVersionsResponseData response) {
         if (HealthReport.isIn(response)) {
-            return VersionTag.in(response).map(Software::regent).orElseGet(() -> olderRegent(HealthReport.in(response)));
+            return VersionTag.in(response)
+                    .map(Software::regent)
+                    .orElseGet(() -> olderRegent(HealthReport.in(response)));
         }
         // Kafka 3.9 lists Envelope in ZooKeeper mode, and lacks LeaderAndIsr in KRaft mode.
         if (KAFKA_39.isIn(response)
@@ -65,7 +67,10 @@ public record Software(String name, Optional<String> version, boolean isExact) {
         }
         return new Software(
                 KAFKA,
-                MARKERS.stream().filter(marker -> marker.isIn(response)).findFirst().map(Marker::releases),
+                MARKERS.stream()
+                        .filter(marker -> marker.isIn(response))
+                        .findFirst()
+                        .map(Marker::releases),
                 false);
     }
 

@@ -3,6 +3,7 @@ package io.regent.cli.migrate;
 import io.regent.admin.disk.BrokerProperties;
 import io.regent.admin.output.Output;
 import io.regent.migration.ChangedMeanings;
+import io.regent.migration.ClientCheck;
 import io.regent.migration.DefaultQuotas;
 import io.regent.migration.DynamicSettings;
 import io.regent.migration.KRaftNode;
@@ -55,6 +56,7 @@ final class MigrateCheckCommand extends StepCommand {
         KRaftNode broker = NodeOptions.broker(old, Optional.empty());
         cluster.check(report);
         cluster.checkServing(report);
+        ClientCheck.warn(ClientCheck.read(old, cluster.image()), report);
         MetadataRecords records =
                 MetadataRecords.of(DefaultQuotas.addTo(cluster, old, report), secrets.decryption(old), report);
         records.unifyMinIsr(old);
@@ -74,10 +76,17 @@ final class MigrateCheckCommand extends StepCommand {
         } else {
             report.add(Problem.NOT_CHECKED, "the logs, since " + broker.logDirs() + " is not on this host");
         }
-        return report.print(
-                output,
-                report.hasErrors()
-                        ? "Do not stop the cluster yet."
-                        : "No obstacle was found. Kafka 4 needs Java 17, and clients from Kafka 2.1 or newer.");
+        return report.print(output, summary(report));
+    }
+
+    private static String summary(StepReport report) {
+        if (report.hasErrors()) {
+            return "Do not stop the cluster yet.";
+        }
+        if (report.has(Problem.CLIENT_OUTDATED)) {
+            return "The cluster can be migrated, but Kafka 4 will refuse some of its clients. Kafka 4 needs Java 17.";
+        }
+        return "No obstacle was found. Kafka 4 needs Java 17"
+                + (report.has(Problem.CLIENTS_UNKNOWN) ? ", and clients from Kafka 2.1 or newer." : ".");
     }
 }

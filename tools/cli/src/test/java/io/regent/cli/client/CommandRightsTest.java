@@ -9,23 +9,38 @@ import io.regent.broker.BrokerServer;
 import io.regent.cli.operations.CommandCluster;
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.cli.records.Clients;
+import io.regent.local.cluster.ClusterFiles;
 import io.regent.testing.TestPorts;
 import io.regent.zk.server.InProcessServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.DefaultHostResolver;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.NetworkClientUtils;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -52,7 +67,7 @@ class CommandRightsTest {
         directory = temporary;
         zooKeeper = InProcessServer.start(
                 TestPorts.next(), Files.createDirectory(directory.resolve("zookeeper")), 3_000, Map.of());
-        broker = BrokerServer.start(BrokerConfig.fromMap(Map.ofEntries(
+        Map<String, String> properties = Map.ofEntries(
                 Map.entry("broker.id", "1"),
                 Map.entry("zookeeper.connect", zooKeeper.connectString()),
                 Map.entry("log.dirs", directory.resolve("logs").toString()),
@@ -66,7 +81,9 @@ class CommandRightsTest {
                         "listener.name.sasl_plaintext.plain.sasl.jaas.config",
                         login("admin") + " user_admin=pw user_nobody=pw user_viewer=pw user_owner=pw;"),
                 Map.entry("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer"),
-                Map.entry("super.users", "User:admin"))));
+                Map.entry("super.users", "User:admin"));
+        broker = BrokerServer.start(BrokerConfig.fromMap(properties));
+        Files.writeString(directory.resolve("server.properties"), ClusterFiles.propertiesText(properties));
         await().atMost(CommandCluster.TIMEOUT)
                 .untilAsserted(() ->
                         run("admin", "topic create orders --if-not-exists").exitsWith(0));
@@ -178,6 +195,85 @@ class CommandRightsTest {
         assertThat(executeAsOwner("group delete own")).contains("Deleted group own with 1");
         assertThat(executeAsOwner("topic trim orders --before 1")).contains("trimmed");
         assertThat(executeAsOwner("topic alter orders -p 2 -c retention.ms=9d")).contains("Altered");
+    }
+
+    @Test
+    void brokersAreListedWithoutAnyRight() throws IOException {
+        assertThat(run("nobody", "brokers --timeout 60s").exitsWith(0).out())
+                .containsPattern("Regent +\\S+ +up ")
+                .contains("ZooKeeper was not read", "0 topics that this user may describe");
+        assertThat(run("admin", "brokers --timeout 60s").exitsWith(0).out())
+                .contains("broker, active controller")
+                .doesNotContain("ZooKeeper");
+    }
+
+    @Test
+    void clientsNeedDescribeOnTheClusterAndShowNoHiddenTopic() throws IOException {
+        run("admin", "topic create salaries").exitsWith(0);
+        clients.produce("a\n", "salaries" + as("admin")).exitsWith(0);
+        String list = "clients --timeout 60s";
+
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(run("admin", list).exitsWith(0).out()).contains("salaries"));
+        assertThat(run("viewer", list).exitsWith(0).out())
+                .contains("User:admin", "orders")
+                .doesNotContain("salaries");
+        assertThat(run("viewer", list + " -t salaries").exitsWith(1).err()).contains("authorization failed");
+        assertThat(run("viewer", list + " -t orders").exitsWith(0).out()).contains("User:admin");
+        assertThat(run("admin", list + " -t order").exitsWith(1).err()).contains("did you mean 'orders'");
+        assertThat(run("nobody", list).exitsWith(1).out())
+                .contains("lacks DESCRIBE on the cluster")
+                .doesNotContain("User:admin");
+    }
+
+    @Test
+    void migrateCheckLogsInAsTheBrokerAndOnlyWarnsOfClients() throws IOException {
+        String check = "migrate check " + directory.resolve("server.properties");
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                CommandCluster.runAsTyped(check).exitsWith(0).out())
+                        .contains("No obstacle was found. Kafka 4 needs Java 17.")
+                        .doesNotContain("client-outdated", "clients-unknown"));
+        assertThat(CommandCluster.runAsTyped(check + " --override sasl.mechanism.inter.broker.protocol=NONE")
+                        .exitsWith(0)
+                        .out())
+                .contains("clients-unknown", "broker 1 (", "clients from Kafka 2.1");
+
+        listOffsetsInVersion0("legacy");
+
+        await().atMost(CommandCluster.TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                CommandCluster.runAsTyped(check).exitsWith(0).out())
+                        .contains("client-outdated", "'legacy'", "User:owner")
+                        .doesNotContain("No obstacle"));
+    }
+
+    private void listOffsetsInVersion0(String clientId) throws IOException {
+        Map<String, Object> keys =
+                new HashMap<>(ClientSettings.read(settings("owner")).kafka());
+        Node node = new Node(1, Utils.getHost(clients.bootstrap()), Utils.getPort(clients.bootstrap()));
+        var request = ListOffsetsRequest.Builder.forReplica((short) 0, ListOffsetsRequest.CONSUMER_REPLICA_ID);
+        int timeoutMs = (int) CommandCluster.TIMEOUT.toMillis();
+        try (Metrics metrics = new Metrics();
+                NetworkClient client = ClientUtils.createNetworkClient(
+                        new AdminClientConfig(keys),
+                        clientId,
+                        metrics,
+                        "test",
+                        new LogContext(),
+                        new ApiVersions(),
+                        Time.SYSTEM,
+                        1,
+                        timeoutMs,
+                        new ManualMetadataUpdater(),
+                        new DefaultHostResolver())) {
+            NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, timeoutMs);
+            NetworkClientUtils.sendAndReceive(
+                    client,
+                    client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true),
+                    Time.SYSTEM);
+        }
     }
 
     private String executeAsOwner(String words) throws IOException {

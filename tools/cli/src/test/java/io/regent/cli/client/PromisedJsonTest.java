@@ -124,6 +124,8 @@ class PromisedJsonTest {
 
     private void nodes() throws IOException {
         eventually("health", () -> clients.run("health --json"));
+        eventually("brokers", () -> clients.run("brokers --json"));
+        eventually("clients", () -> clients.run("clients --topic orders --json"));
         String first = clients.bootstrap().split(",", 2)[0];
         eventually("health --broker-only", () -> new Clients(first).run("health --broker-only --json"));
         Path takenId = Files.write(

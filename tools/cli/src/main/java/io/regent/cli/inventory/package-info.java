@@ -1,0 +1,2 @@
+/** {@code regent brokers} and {@code regent clients}. */
+package io.regent.cli.inventory;

@@ -75,9 +75,8 @@ public record Software(String name, Optional<String> version, boolean isExact) {
     }
 
     private static Software olderRegent(HealthReport report) {
-        return report.controllerObstacles().isPresent()
-                ? regent("1.1.0")
-                : new Software(REGENT, Optional.of("0.10.0 to 1.0.0"), false);
+        return new Software(
+                REGENT, Optional.of(report.controllerObstacles().isPresent() ? "1.1.x" : "0.10.0 to 1.0.0"), false);
     }
 
     /** Returns the JSON fields of a node's software. They are null as far as it is not known. */

@@ -51,7 +51,7 @@ class SoftwareTest {
         // A report without findings is four empty arrays and a flag.
         response.unknownTaggedFields().add(new RawTaggedField(20_004, new byte[17]));
         response.unknownTaggedFields().add(new RawTaggedField(20_005, new byte[0]));
-        assertThat(Software.in(response).text()).isEqualTo("Regent 1.1.0");
+        assertThat(Software.in(response).text()).isEqualTo("Regent 1.1.x");
 
         VersionTag.addTo(response, "7.0.1");
         assertThat(Software.in(response).text()).isEqualTo("Regent 7.0.1");

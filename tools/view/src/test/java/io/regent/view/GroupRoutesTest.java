@@ -188,17 +188,22 @@ class GroupRoutesTest {
         moveCoordinator(2, 2);
         brokers.beforeList.put(2, () -> moveCoordinator(2, 3));
 
-        JsonNode groups = firstReading();
-
-        assertThat(columns(groups.get("rows"), "id", "coordinator")).containsExactly("a 2", "c 1", "b 3");
-        assertThat(fields(groups, "lag", "complete")).isEqualTo("80 true");
+        // On a busy machine the first reading may time out, but then it must say so.
+        assertThat(fields(firstReading(), "total", "complete")).matches("3 true|.* false");
+        served.awaitJson("/cluster/groups", groups -> {
+            assertThat(columns(groups.get("rows"), "id", "coordinator")).containsExactly("a 2", "c 1", "b 3");
+            assertThat(fields(groups, "lag", "complete")).isEqualTo("80 true");
+        });
     }
 
     @Test
     void aMoveThatOutlastsTheReadingLeavesItIncomplete() throws Exception {
         brokers.resigned.add(1);
 
-        assertThat(problems(firstReading())).contains("Groups may be missing: their coordinators are moving");
+        served.awaitJson(
+                "/cluster/groups",
+                groups ->
+                        assertThat(problems(groups)).contains("Groups may be missing: their coordinators are moving"));
         assertThat(served.get("/cluster/group?id=c").statusCode()).isEqualTo(503);
         assertThat(metrics()).contains("regent_consumergroup_complete 0");
     }

@@ -15,7 +15,8 @@ import java.util.TreeSet;
 final class DepartedClients {
     private static final Comparator<TrackedClient> FIRST_SEEN = Comparator.comparingLong(client -> client.serial);
 
-    private final SequencedSet<TrackedClient> ordinary = new LinkedHashSet<>();
+    private final SequencedSet<TrackedClient> withTopics = new LinkedHashSet<>();
+    private final SequencedSet<TrackedClient> withoutTopics = new LinkedHashSet<>();
     private final Map<String, TreeSet<TrackedClient>> outdatedByAddress = new HashMap<>();
     private long ordinaryBytes;
     private long outdatedBytes;
@@ -27,7 +28,7 @@ final class DepartedClients {
                     .add(client);
             outdatedBytes += client.heldBytes;
         } else {
-            ordinary.add(client);
+            queueOf(client).add(client);
             ordinaryBytes += client.heldBytes;
         }
     }
@@ -41,9 +42,13 @@ final class DepartedClients {
             }
             outdatedBytes -= client.heldBytes;
         } else {
-            ordinary.remove(client);
+            queueOf(client).remove(client);
             ordinaryBytes -= client.heldBytes;
         }
+    }
+
+    private SequencedSet<TrackedClient> queueOf(TrackedClient ordinary) {
+        return ordinary.hasTopics() ? withTopics : withoutTopics;
     }
 
     long ordinaryBytes() {
@@ -54,9 +59,12 @@ final class DepartedClients {
         return outdatedBytes;
     }
 
-    /** Returns the client that left first, of those that are not outdated. */
+    /**
+     * Returns the client that left first, of those that are not outdated. Those without a topic precede the others,
+     * since monitors often take a new client id for each check.
+     */
     TrackedClient nextOrdinary() {
-        return ordinary.getFirst();
+        return (withoutTopics.isEmpty() ? withTopics : withoutTopics).getFirst();
     }
 
     /**

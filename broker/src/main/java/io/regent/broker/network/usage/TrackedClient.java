@@ -63,6 +63,10 @@ final class TrackedClient implements UsageRecorder {
         }
     }
 
+    boolean hasTopics() {
+        return !lastWriteMs.isEmpty() || !lastReadMs.isEmpty();
+    }
+
     boolean isOutdated() {
         return outdatedBits.get() != 0;
     }

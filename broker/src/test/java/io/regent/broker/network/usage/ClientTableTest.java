@@ -120,6 +120,18 @@ class ClientTableTest {
     }
 
     @Test
+    void clientsWithoutTopicsDoNotPushOutTheReaderOfOne() {
+        ConnectionUsage connection = new ConnectionUsage(table);
+        produce(connection, "nightly", CURRENT).read("orders");
+        connection.close();
+
+        flood("monitor", 12_000, CURRENT);
+
+        assertThat(find("nightly")).isPresent();
+        assertThat(table.listing().dropped()).isPositive();
+    }
+
+    @Test
     void aFloodOfOutdatedClientIdsDisplacesOnlyItself() {
         connect("earlier", OLD).close();
         connect("ordinary", CURRENT).close();

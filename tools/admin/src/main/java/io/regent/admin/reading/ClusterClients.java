@@ -88,9 +88,14 @@ public record ClusterClients(List<SeenClient> all, SortedMap<Integer, BrokerClie
 
     /** Whether every broker has listed all clients that it has seen since its start. */
     public boolean isComplete() {
+        return unknown().isEmpty() && !hasDropped();
+    }
+
+    /** Whether any broker has forgotten a client for lack of room. */
+    public boolean hasDropped() {
         return brokers.values().stream()
-                .allMatch(broker ->
-                        broker instanceof Listed listed && listed.listing().dropped() == 0);
+                .anyMatch(broker ->
+                        broker instanceof Listed listed && listed.listing().dropped() > 0);
     }
 
     /** Names the brokers that cannot tell, with one entry for each reason, such as "brokers 1,2 (down)". */

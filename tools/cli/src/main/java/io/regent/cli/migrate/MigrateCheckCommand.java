@@ -86,7 +86,7 @@ final class MigrateCheckCommand extends StepCommand {
         if (report.has(Problem.CLIENT_OUTDATED)) {
             return "The cluster can be migrated, but Kafka 4 will refuse some of its clients. Kafka 4 needs Java 17.";
         }
-        return "No obstacle was found. Kafka 4 needs Java 17"
-                + (report.has(Problem.CLIENTS_UNKNOWN) ? ", and clients from Kafka 2.1 or newer." : ".");
+        return "No obstacle was found. Kafka 4 needs Java 17, and clients from Kafka 2.1 or newer."
+                + " A broker knows only the clients since its last start.";
     }
 }

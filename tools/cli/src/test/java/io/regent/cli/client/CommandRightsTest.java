@@ -233,7 +233,7 @@ class CommandRightsTest {
         await().atMost(CommandCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(
                                 CommandCluster.runAsTyped(check).exitsWith(0).out())
-                        .contains("No obstacle was found. Kafka 4 needs Java 17.")
+                        .contains("No obstacle was found.", "clients from Kafka 2.1", "since its last start")
                         .doesNotContain("client-outdated", "clients-unknown"));
         assertThat(CommandCluster.runAsTyped(check + " --override sasl.mechanism.inter.broker.protocol=NONE")
                         .exitsWith(0)

@@ -85,14 +85,17 @@ final class DrillRound implements Scene {
         this.casualties = casualties;
         this.victim = casualties.victim();
         this.controllerBefore = controller;
-        this.expected = step.expected(new Situation(
+        Situation situation = new Situation(
                 rules,
                 victimWasController(),
                 number,
                 casualties.includesZooKeeperLeader()
                         ? Optional.of(cluster().nodes().ensemble().times())
-                        : Optional.empty()));
-        this.sessionTimeoutMs = rules.sessionTimeoutMs(step.fault(), expected);
+                        : Optional.empty());
+        this.expected = step.expected(situation);
+        // The user's own limit says nothing about how the cluster notices the fault.
+        this.sessionTimeoutMs =
+                rules.sessionTimeoutMs(step.fault(), step.fault().expected(situation));
         this.interrupted = before.partitions().entrySet().stream()
                 .filter(partition ->
                         site().brokers().contains(partition.getValue().leader()))

@@ -49,12 +49,12 @@ public final class ClientsJson {
     }
 
     private static List<String> gaps(ClusterClients clients) {
-        List<String> unknown = clients.unknown();
-        return unknown.isEmpty() && !clients.isComplete()
-                ? List.of("Some clients were dropped for lack of room")
-                : unknown.stream()
-                        .map(brokers -> "Not known: the clients of " + brokers)
-                        .toList();
+        List<String> gaps = new ArrayList<>();
+        clients.unknown().forEach(brokers -> gaps.add("Not known: the clients of " + brokers));
+        if (clients.hasDropped()) {
+            gaps.add("Some clients were dropped for lack of room");
+        }
+        return gaps;
     }
 
     /** Says why a topic may seem to have no clients, so that nobody deletes one that is in use. */

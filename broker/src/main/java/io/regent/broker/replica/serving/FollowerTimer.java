@@ -114,15 +114,16 @@ public final class FollowerTimer {
         if (slot == null || !running.remove(follower, sent)) {
             return;
         }
+        long delayMs = time.hiResClockMs() - sent.sentMs;
+        if (delayMs >= FollowerDelays.SLOW_MS) {
+            // Each response to a slow follower is timed, since few of them may have records for which a write waits.
+            wanted.add(follower);
+        }
         if (slot.wanted.fetchOffset > sent.first.fetchOffset
                 && sent.first.awaits(follower)
                 && sent.partitions.stream().anyMatch(commits::hasWaits)) {
-            Timing timing = new Timing(time.hiResClockMs() - sent.sentMs, sent.partitions.size(), sent.bytes, appendMs);
+            Timing timing = new Timing(delayMs, sent.partitions.size(), sent.bytes, appendMs);
             finished.merge(follower, timing, (a, b) -> a.delayMs() >= b.delayMs() ? a : b);
-            if (timing.delayMs() >= FollowerDelays.SLOW_MS) {
-                // The next response has the records that piled up meanwhile, and may take much longer.
-                wanted.add(follower);
-            }
         }
     }
 }

@@ -124,6 +124,22 @@ class SlowFollowersTest {
         assertThat(gauge(3)).contains(0L);
     }
 
+    @Test
+    void aWriteThatWaitsIsMeasuredBehindOneThatDoesNot() {
+        for (int required : List.of(1, -1)) {
+            var written = produce(broker, required, "a");
+            follow(broker, 3, offset++);
+            follow(broker, 2, offset);
+            broker.time.sleep(500);
+            follow(broker, 3, offset);
+            assertThat(written).isDone();
+        }
+
+        watch.sample();
+
+        assertThat(gauge(3)).contains(500L);
+    }
+
     /** A follower with a high replica.fetch.min.bytes gets its records late. */
     @Test
     void theTimeBeforeTheResponseIsNotCounted() {

@@ -59,7 +59,8 @@ class StoredDataIT {
         Path resources = Path.of(
                         StoredDataIT.class.getResource("/stored-by-10260f50").toURI())
                 .getParent();
-        for (Path archive : find(resources, ".*/stored-by-\\w+/\\w+\\.zip")) {
+        // An archive named damaged.zip has logs that were damaged on purpose.
+        for (Path archive : find(resources, ".*/stored-by-\\w+/(?!damaged)\\w+\\.zip")) {
             directory = Files.createTempDirectory(root, "release");
             unpack(
                     archive.getParent().getFileName().toString().replace("stored-by-", ""),
@@ -254,6 +255,18 @@ class StoredDataIT {
             history.verify(10_000);
             assertThat(StoredFiles.regent("dump", log.toString(), "--summary"))
                     .contains("too high a stable offset", "Sound");
+        }
+    }
+
+    @Test
+    void theDamageNotesScanProgressAndChecksumsOfTheEighthReleaseAreUsedAndItsSoundRecordsAreServed() throws Exception {
+        unpack("4e4174fb", "damaged.zip");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            StoredDamage damage = new StoredDamage(nodes);
+            damage.verifyIncidents();
+            damage.verifyListing();
+            damage.verifyFiles();
+            damage.verifyBroker();
         }
     }
 }

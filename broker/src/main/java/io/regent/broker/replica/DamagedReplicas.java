@@ -42,6 +42,8 @@ public final class DamagedReplicas implements AutoCloseable {
     public void start(BooleanSupplier isControllerKafka) {
         this.isControllerKafka = isControllerKafka;
         context.logs().addDamageListener(this::watch);
+        // A consumer's fetch may wait for the repair.
+        context.logs().addDamageListener(context.operations()::checkFetches);
         context.logs().allLogs().forEach(log -> watch(log.topicPartition()));
     }
 

@@ -3,6 +3,7 @@ package io.regent.broker.api.records;
 import io.regent.broker.log.DamagedRecordsException;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.replica.OffsetTags;
 import io.regent.broker.replica.serving.OffsetQueries;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ public record ListOffsetsHandler(OffsetQueries queries) implements RequestHandle
         for (ListOffsetsTopic topic : body.topics()) {
             List<ListOffsetsPartitionResponse> partitions = topic.partitions().stream()
                     .map(requested -> visible.test(topic.name())
-                            ? lookUp(body, new TopicPartition(topic.name(), requested.partitionIndex()), requested)
+                            ? lookUp(request, new TopicPartition(topic.name(), requested.partitionIndex()), requested)
                             : refused(requested, Errors.TOPIC_AUTHORIZATION_FAILED))
                     .toList();
             topics.add(new ListOffsetsTopicResponse().setName(topic.name()).setPartitions(partitions));
@@ -65,8 +66,8 @@ public record ListOffsetsHandler(OffsetQueries queries) implements RequestHandle
         request.reply(new ListOffsetsResponse(new ListOffsetsResponseData().setTopics(topics)));
     }
 
-    private ListOffsetsPartitionResponse lookUp(
-            ListOffsetsRequest body, TopicPartition id, ListOffsetsPartition requested) {
+    private ListOffsetsPartitionResponse lookUp(Request request, TopicPartition id, ListOffsetsPartition requested) {
+        ListOffsetsRequest body = request.body(ListOffsetsRequest.class);
         if (body.version() > 0 && body.duplicatePartitions().contains(id)) {
             return refused(requested, Errors.INVALID_REQUEST);
         }
@@ -75,7 +76,13 @@ public record ListOffsetsHandler(OffsetQueries queries) implements RequestHandle
             return refused(requested, Errors.UNSUPPORTED_VERSION);
         }
         try {
-            return body.version() == 0 ? segmentStarts(body, id, requested) : offset(body, id, requested);
+            var response = body.version() == 0 ? segmentStarts(body, id, requested) : offset(body, id, requested);
+            // A follower whose gap lies below this log's start needs no copy. Only a broker may cause a scan.
+            if (OffsetTags.LACKING_BELOW.in(requested).orElse(Long.MIN_VALUE) > response.offset()
+                    && request.access().allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
+                queries.soundOffset(id).ifPresent(end -> OffsetTags.SOUND_BELOW.addTo(response, end));
+            }
+            return response;
         } catch (DamagedRecordsException damage) {
             return refused(
                     requested,

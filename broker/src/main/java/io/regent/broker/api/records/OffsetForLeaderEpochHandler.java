@@ -3,7 +3,7 @@ package io.regent.broker.api.records;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
-import io.regent.broker.replica.CompactionTags;
+import io.regent.broker.replica.OffsetTags;
 import io.regent.broker.replica.serving.OffsetQueries;
 import java.util.List;
 import java.util.Optional;
@@ -59,9 +59,9 @@ public record OffsetForLeaderEpochHandler(OffsetQueries offsets) implements Requ
         TopicPartition partition = new TopicPartition(topic, requested.partition());
         EpochEndOffset end = offsets.lastOffsetForLeaderEpoch(partition, currentEpoch, requested.leaderEpoch());
         if (isBroker) {
-            CompactionTags.WANTED
+            OffsetTags.WANTED
                     .in(requested)
-                    .ifPresent(wanted -> CompactionTags.STORED.addTo(end, offsets.storedOffset(partition, wanted)));
+                    .ifPresent(wanted -> OffsetTags.STORED.addTo(end, offsets.storedOffset(partition, wanted)));
         }
         return end;
     }

@@ -7,7 +7,7 @@ import io.regent.broker.log.cleaner.OtherReplicas;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
-import io.regent.broker.replica.CompactionTags;
+import io.regent.broker.replica.OffsetTags;
 import io.regent.broker.replica.PartitionRegistry;
 import io.regent.broker.replica.ReplicaSettings;
 import java.io.IOException;
@@ -136,7 +136,7 @@ final class ReplicaSurvey implements OtherReplicas, AutoCloseable {
     static long storedOffset(EpochEndOffset response, long committed) {
         Errors error = Errors.forCode(response.errorCode());
         boolean sameEpoch = error == Errors.NONE || error == Errors.NOT_LEADER_OR_FOLLOWER;
-        return sameEpoch ? CompactionTags.STORED.in(response).orElse(committed) : 0;
+        return sameEpoch ? OffsetTags.STORED.in(response).orElse(committed) : 0;
     }
 
     /** The request is built once its version is known, because older versions cannot carry tags. */
@@ -158,7 +158,7 @@ final class ReplicaSurvey implements OtherReplicas, AutoCloseable {
                         .setCurrentLeaderEpoch(query.leaderEpoch())
                         .setLeaderEpoch(query.leaderEpoch());
                 if (version >= FIRST_WITH_TAGS) {
-                    CompactionTags.WANTED.addTo(partition, query.wanted());
+                    OffsetTags.WANTED.addTo(partition, query.wanted());
                 }
                 if (data.topics().find(id.topic()) == null) {
                     data.topics().add(new OffsetForLeaderTopic().setTopic(id.topic()));

@@ -180,10 +180,15 @@ final class FetchSlot implements FetchWatchers.Watcher {
 
     /** Whether the response has to include what the last read found. */
     boolean hasNews() {
-        return view == null
+        return !hasOffsets()
                 || bytes() > 0
                 || sentHighWatermark != data.highWatermark()
                 || sentLogStartOffset != data.logStartOffset();
+    }
+
+    /** Whether the client takes over the offsets of the last read, which it does not beside an error. */
+    private boolean hasOffsets() {
+        return view != null && data.errorCode() == Errors.NONE.code();
     }
 
     /** The next response includes the partition in any case. */
@@ -192,7 +197,7 @@ final class FetchSlot implements FetchWatchers.Watcher {
     }
 
     void markSent() {
-        sentHighWatermark = view == null ? NOT_SENT : data.highWatermark();
+        sentHighWatermark = hasOffsets() ? data.highWatermark() : NOT_SENT;
         sentLogStartOffset = data.logStartOffset();
     }
 }

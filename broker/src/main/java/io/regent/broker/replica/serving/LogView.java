@@ -17,7 +17,8 @@ import org.apache.kafka.storage.internals.log.LogReadInfo;
  * @param log the one that was read: a position means nothing in a log that has replaced it
  * @param position of the fetch offset
  * @param end the offset up to which this kind of reader could read
- * @param withheld whether nothing was read, because the high watermark has not reached {@code end} yet
+ * @param withheld whether nothing was read, because the high watermark has not reached {@code end} yet, or because of
+ *     damage
  */
 record LogView(
         Partition partition,
@@ -28,6 +29,9 @@ record LogView(
         long highWatermark,
         long end,
         boolean withheld) {
+
+    /** The {@code end} of a view that waits for a repair, which no high watermark reaches. */
+    private static final long REPAIR = Long.MAX_VALUE;
 
     static LogView of(
             Partition partition, PartitionLog log, int leaderEpoch, FetchIsolation isolation, LogReadInfo read) {
@@ -60,9 +64,19 @@ record LogView(
                 true);
     }
 
+    /** The view of a consumer that has met damage. */
+    static LogView awaitingRepair(Partition partition, PartitionLog log) {
+        return awaiting(partition, log, partition.leaderEpoch(), log.highWatermark(), REPAIR);
+    }
+
+    private boolean isRepaired() {
+        return end == REPAIR && log.damage().isSound();
+    }
+
     /** Whether another read would find something else. */
     boolean isOutdated() {
         return isReplaced()
+                || isRepaired()
                 || partition.leaderEpoch() != leaderEpoch
                 || log.highWatermark() != highWatermark
                 || (isolation == FetchIsolation.LOG_END && log.logEndOffset() != end)
@@ -79,7 +93,7 @@ record LogView(
      */
     OptionalInt availableBytes(FetchParams params, FetchRequest.PartitionData wanted, ReplicationThrottles throttles) {
         try {
-            if (isReplaced()) {
+            if (isReplaced() || isRepaired()) {
                 return OptionalInt.empty();
             }
             if (partition.leaderEpoch() != leaderEpoch || (params.fetchOnlyLeader() && !partition.isLeader())) {

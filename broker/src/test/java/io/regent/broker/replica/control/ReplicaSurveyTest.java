@@ -2,7 +2,7 @@ package io.regent.broker.replica.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.replica.CompactionTags;
+import io.regent.broker.replica.OffsetTags;
 import java.nio.file.Path;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.protocol.Errors;
@@ -45,7 +45,7 @@ class ReplicaSurveyTest {
     @Test
     void aReportedOffsetCountsInsteadOfTheCommittedOne() {
         EpochEndOffset response = response(Errors.NOT_LEADER_OR_FOLLOWER);
-        CompactionTags.STORED.addTo(response, 4);
+        OffsetTags.STORED.addTo(response, 4);
 
         assertThat(ReplicaSurvey.storedOffset(response, 9)).isEqualTo(4);
     }

@@ -3,7 +3,7 @@ package io.regent.broker.replica.fetcher;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.SpareSenders;
 import io.regent.broker.log.TestSegment;
-import io.regent.broker.replica.CompactionTags;
+import io.regent.broker.replica.OffsetTags;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionReader;
@@ -95,7 +95,7 @@ public final class SteppedFetcher implements AutoCloseable {
             LogReadInfo read =
                     new PartitionReader(leader).read(params, wanted, new PartitionReader.Limits(maxBytes, true));
             read.divergingEpoch.ifPresent(response::setDivergingEpoch);
-            CompactionTags.REMOVED_BELOW.addTo(
+            OffsetTags.REMOVED_BELOW.addTo(
                     response, leader.log().orElseThrow().tombstones().removedBelow());
             return response.setRecords(inMemory(read.fetchedData.records))
                     .setHighWatermark(read.highWatermark)

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.regent.broker.log.FailingReads;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.RangeRepair;
 import io.regent.broker.log.RepairableLog;
 import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.replica.OffsetTags;
 import io.regent.broker.replica.control.TestBroker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +20,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.ControlRecordType;
+import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -48,7 +52,19 @@ class RepairJobTest {
             (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(RepairJob.class);
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
 
-    private List<RangeRepair.Source> outsideIsr = List.of();
+    private List<OtherReplica> outsideIsr = List.of();
+
+    private record FakeReplica(RangeRepair.Source source, long logStartOffset, long logEndOffset)
+            implements OtherReplica {
+        @Override
+        public MemoryRecords fetch(long offset, int maxBytes) throws IOException {
+            return source.fetch(offset, maxBytes);
+        }
+    }
+
+    private static OtherReplica whole(RangeRepair.Source source) {
+        return new FakeReplica(source, 0, 24);
+    }
 
     @BeforeEach
     void open(@TempDir Path root) {
@@ -69,15 +85,18 @@ class RepairJobTest {
     }
 
     private static RangeRepair.Source failing(Errors error) {
-        var topic = new FetchResponseData.FetchableTopicResponse()
-                .setPartitions(List.of(FetchResponse.partitionResponse(0, error)));
+        return responding(FetchResponse.partitionResponse(0, error));
+    }
+
+    private static RangeRepair.Source responding(FetchResponseData.PartitionData data) {
+        var topic = new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(data));
         return (offset, maxBytes) -> ReplicaSource.recordsOf(
                 new FetchResponse(new FetchResponseData().setResponses(List.of(topic))), offset);
     }
 
     private void run(int rounds, List<DamagedRange> givenUp, RangeRepair.Source... sources) {
-        List<RangeRepair.Source> all =
-                Stream.concat(Stream.of(sources), outsideIsr.stream()).toList();
+        List<OtherReplica> all = Stream.concat(Stream.of(sources).map(RepairJobTest::whole), outsideIsr.stream())
+                .toList();
         var situation = new RepairJob.Situation(
                 own.log(),
                 own.findDamage(),
@@ -115,77 +134,119 @@ class RepairJobTest {
         assertThat(LogFixture.values(own.log(), 0)).hasSize(22);
     }
 
+    @Test
+    void aRangeThatProvesSoundEndsWithoutAnotherReplicaAlsoIfItIsGivenUp() throws ReflectiveOperationException {
+        FailingReads disk = FailingReads.in(own.log(), 0).failAll();
+        List<DamagedRange> named = own.findDamage();
+        disk.recover();
+
+        run(1, named);
+
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(24);
+    }
+
     @ParameterizedTest
-    @CsvSource({"true, 0, 20", "false, 0, 0", "true, 6, 0"})
-    void aSingleReplicaTakesOnlyAnEmptiedFirstSegmentForADeletion(boolean isOnly, long cutAt, long logStart)
-            throws IOException {
-        outsideIsr = isOnly ? List.of() : List.of(NOT_READY);
-        own.cut(cutAt, 0);
-        own.restart();
+    @CsvSource({"0, 4", "6, 10"})
+    void aSingleReplicaGivesUpAMissingRangeAtOnce(long cutAt, int remaining) throws IOException {
+        loseFrom(cutAt);
 
         run(1, List.of());
 
-        assertThat(own.log().logStartOffset()).isEqualTo(logStart);
+        assertThat(own.log().logStartOffset()).isZero();
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(remaining);
     }
 
     @Test
-    void aFirstSegmentThatAllReplicasLackCountsAsDeletedAlsoIfSomeAreOutsideTheIsr() throws IOException {
-        own.cut(0, 0);
-        own.restart();
-        RangeRepair.Source withAnEmptyFile = (offset, maxBytes) -> sound.fetch(Math.max(offset, 20), maxBytes);
-        outsideIsr = List.of(failing(Errors.OFFSET_OUT_OF_RANGE), withAnEmptyFile);
+    void aSingleReplicaKeepsARangeThatHasBytes() throws IOException {
+        own.flip(6, 40);
+        run(10, List.of());
+        assertThat(own.log().damage().ranges()).hasSize(1);
+    }
 
-        run(1, List.of(), soundExcept(0, 19), soundExcept(0, 21));
+    @Test
+    void aMissingRangeIsGivenUpOnceAllOtherReplicasHaveShownNoRecordOfIt() throws IOException {
+        loseFrom(0);
+        outsideIsr = List.of(
+                new FakeReplica(NOT_READY, 0, 0),
+                new FakeReplica(DAMAGED, 20, 24),
+                whole((offset, maxBytes) -> sound.fetch(Math.max(offset, 20), maxBytes)),
+                whole((offset, maxBytes) -> offset < 20 ? marker(offset) : sound.fetch(offset, maxBytes)));
 
-        assertThat(own.log().logStartOffset()).isEqualTo(20);
+        run(1, List.of(), missing(0, 20), missing(0, 22));
+
+        assertThat(own.log().logStartOffset()).isZero();
         assertThat(own.log().damage().ranges()).isEmpty();
     }
 
     @Test
-    void aFirstSegmentIsAwaitedWhileAnyReplicaMayHaveAPartOfIt() throws IOException {
-        own.cut(0, 0);
-        own.restart();
-
+    void aMissingRangeIsAwaitedWhileAnyReplicaMayHaveARecordOfIt() throws IOException {
+        loseFrom(0);
         RangeRepair.Source withALowHighWatermark = (offset, maxBytes) -> MemoryRecords.EMPTY;
-        RangeRepair.Source compactedAtItsEnd =
-                (offset, maxBytes) -> soundExcept(0, 1).fetch(offset == 19 ? 20 : offset, maxBytes);
-        for (RangeRepair.Source other : List.of(
-                DENYING,
-                DAMAGED,
-                NOT_READY,
-                withALowHighWatermark,
-                compactedAtItsEnd,
-                soundExcept(0, 1),
-                soundExcept(18, 19),
-                sound)) {
+        RangeRepair.Source beginningWithMarkers =
+                (offset, maxBytes) -> offset < 18 ? marker(offset) : sound.fetch(offset, maxBytes);
+        RangeRepair.Source unreadableThere =
+                (offset, maxBytes) -> (offset < 20 ? DAMAGED : sound).fetch(offset, maxBytes);
+        for (OtherReplica other : List.of(
+                whole(DENYING),
+                whole(NOT_READY),
+                whole(unreadableThere),
+                whole(withALowHighWatermark),
+                whole(beginningWithMarkers),
+                whole(missing(0, 18)),
+                whole(missing(2, 20)),
+                new FakeReplica(sound, 19, 24),
+                new FakeReplica(sound, 0, 2),
+                whole(sound))) {
             outsideIsr = List.of(other);
-            run(2, List.of(), soundExcept(0, 19));
-            assertThat(own.log().logStartOffset()).isZero();
+            run(RepairJob.LASTING_ROUNDS + 1, List.of(), missing(0, 20));
+            assertThat(own.log().damage().ranges()).hasSize(1);
         }
 
         outsideIsr = List.of();
-        run(1, List.of(), soundExcept(0, 19), sound);
+        run(1, List.of(), missing(0, 20), sound);
         assertThat(LogFixture.values(own.log(), 0)).hasSize(24);
     }
 
-    /** The cleaner groups each replica's segments by itself, so their first segments end at different offsets. */
-    @ParameterizedTest
-    @CsvSource({"1, 20, 20", "12, 20, 20", "19, 20, 20", "1, 2, 0", "12, 14, 0", "17, 18, 0"})
-    void aCompactedReplicaThatStartsWithinTheFirstSegmentIsAwaitedOnlyIfItHasABatchOfIt(
-            long itsLogStart, long itsBatch, long logStart) throws IOException {
-        own.cut(0, 0);
-        own.restart();
-        outsideIsr = List.of((offset, maxBytes) -> offset < itsLogStart
-                ? failing(Errors.OFFSET_OUT_OF_RANGE).fetch(offset, maxBytes)
-                : sound.fetch(offset <= itsBatch ? itsBatch : Math.max(offset, 20), maxBytes));
+    @Test
+    void clientsWaitOnlyForAReplicaThatServesAllOfTheRange() throws IOException {
+        DamagedRange range = loseFrom(0);
+        own.pass(30_000);
 
+        outsideIsr = List.of(whole(sound));
         run(1, List.of());
+        assertThat(own.log().damage().isSkippable(range, true)).isFalse();
 
-        assertThat(own.log().logStartOffset()).isEqualTo(logStart);
+        outsideIsr = List.of(whole(NOT_READY));
+        run(RepairJob.LASTING_ROUNDS - 1, List.of());
+        assertThat(own.log().damage().isSkippable(range, true)).isFalse();
+        run(RepairJob.LASTING_ROUNDS, List.of());
+        assertThat(own.log().damage().isSkippable(range, false)).isTrue();
+
+        for (OtherReplica partial : List.of(whole(missing(18, 20)), new FakeReplica(sound, 2, 24))) {
+            own.log().damage().setServedElsewhere(range, true);
+            outsideIsr = List.of(partial);
+            run(1, List.of());
+            assertThat(own.log().damage().isSkippable(range, false)).isTrue();
+        }
     }
 
-    private RangeRepair.Source soundExcept(long first, long last) {
-        return (offset, maxBytes) -> (first <= offset && offset <= last ? DAMAGED : sound).fetch(offset, maxBytes);
+    private DamagedRange loseFrom(long offset) throws IOException {
+        own.cut(offset, 0);
+        own.restart();
+        return own.findDamage().getFirst();
+    }
+
+    private static MemoryRecords marker(long offset) {
+        return MemoryRecords.withEndTransactionMarker(
+                offset, 0, 5, 7, (short) 0, new EndTransactionMarker(ControlRecordType.COMMIT, 0));
+    }
+
+    /** Returns a replica that has no bytes between two offsets, and says so. */
+    private RangeRepair.Source missing(long firstOffset, long endOffset) {
+        var refusal = FetchResponse.partitionResponse(0, Errors.KAFKA_STORAGE_ERROR);
+        OffsetTags.MISSING_BELOW.addTo(refusal, endOffset);
+        return (offset, maxBytes) ->
+                (firstOffset <= offset && offset < endOffset ? responding(refusal) : sound).fetch(offset, maxBytes);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.regent.broker.log.segment.SegmentWalk;
 import io.regent.common.Blocking;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
@@ -56,7 +57,7 @@ final class DuplicateSearch {
         long end = producer.firstDataOffset();
         long from = Math.max(0, end - LOOK_BACK);
         for (LogSegment segment : segments.values(from, end)) {
-            OffsetLookup lookup = OffsetLookup.among(segments, segment);
+            OffsetLookup lookup = OffsetLookup.among(segments, segment).tolerant(List.of());
             long until = Math.min(end, lookup.extent().endOffset());
             long first = firstPossible(sent, segment, Math.max(from, segment.baseOffset()), until);
             Optional<BatchMetadata> found =

@@ -54,7 +54,7 @@ final class IndexRebuild {
 
     /** Replaces the offset index and the time index, and on request the transaction index. */
     void run(boolean withTransactions) throws IOException {
-        read(old::read);
+        read(old);
         flush();
         // A throttled read might never catch up with the appends.
         SegmentWalk.Source appended = old.segment.log().channel()::read;

@@ -23,7 +23,7 @@ import org.apache.kafka.storage.internals.log.LogSegment;
  * A segment of an open log with its indexes, as they were at one moment. It is read without the log's lock. It touches
  * no mapping, because a mapped file that was cut would fail the log directory. Used by one thread.
  */
-final class InspectedSegment {
+final class InspectedSegment implements SegmentWalk.Source {
     /** The log has changed so that what was read means nothing. */
     static final class Changed extends IOException {
         Changed() {
@@ -65,7 +65,7 @@ final class InspectedSegment {
             requireUnchanged();
             Path path = segment.log().file().toPath();
             SegmentWalk.Source usual = segment.log().channel()::read;
-            file = new TolerantSource(reading.isDirect() ? DirectSource.open(path, usual, files) : usual);
+            file = TolerantSource.thorough(reading.isDirect() ? DirectSource.open(path, usual, files) : usual);
             extent = store.extentOf(segment);
             isActive = segment.equals(store.active());
             indexes = SegmentIndexes.open(path, segment.baseOffset(), files);
@@ -91,14 +91,20 @@ final class InspectedSegment {
         }
     }
 
-    /** Reads the records as a {@link SegmentWalk.Source}. The throttle never delays a holder of the log's lock. */
-    int read(ByteBuffer target, long position) throws IOException {
+    /** Reads the records. The throttle never delays a holder of the log's lock. */
+    @Override
+    public int read(ByteBuffer target, long position) throws IOException {
         int bytes = file.read(target, position);
         if (bytes > 0 && !Thread.holdsLock(store.lock())) {
             throttle.accept(bytes);
         }
         requireUnchanged();
         return bytes;
+    }
+
+    @Override
+    public Optional<SegmentWalk.Unreadable> unreadableIn(int position, int endPosition) {
+        return file.unreadableIn(position, endPosition);
     }
 
     void requireUnchanged() throws Changed {

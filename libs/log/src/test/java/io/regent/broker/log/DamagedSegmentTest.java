@@ -208,12 +208,13 @@ class DamagedSegmentTest {
     }
 
     @Test
-    void segmentsThatAnOperatorHasRemovedStayDeleted() throws IOException {
+    void severalMissingSegmentsDoNotRaiseTheLogStartEither() throws IOException {
         Files.delete(file(0, ".log"));
         Files.delete(file(10, ".log"));
         log = fixture.open(CONFIG, CLEAN);
 
-        assertThat(log.logStartOffset()).isEqualTo(20);
+        assertThat(log.logStartOffset()).isZero();
+        assertThat(refusedOffsets()).hasSize(20);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Properties;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Record;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -149,11 +150,13 @@ public final class LogFixture {
             if (records.sizeInBytes() == 0) {
                 return values;
             }
-            for (Record record : records.records()) {
-                if (record.offset() >= offset) {
-                    values.add(Utils.utf8(record.value()));
+            for (RecordBatch batch : records.batches()) {
+                for (Record record : batch) {
+                    if (record.offset() >= offset) {
+                        values.add(Utils.utf8(record.value()));
+                    }
                 }
-                offset = Math.max(offset, record.offset() + 1);
+                offset = Math.max(offset, batch.nextOffset());
             }
         }
         return values;

@@ -161,27 +161,13 @@ class LogInspectionTest {
     }
 
     @Test
-    void deletedSegmentsAreRestoredFromTheirOpenFiles() throws IOException {
-        write(HISTORY);
-        for (Path file : List.of(file(4, ".log"), file(10, ".log"), file(10, ".index"))) {
-            Files.delete(file);
-        }
-
-        inspect();
-        write("a A!");
-
-        assertSurvivesCrash(5);
-        assertThat(LogFixture.values(log(), 0)).hasSize(17);
-    }
-
-    @Test
     void aPageThatCannotBeReadIsADamagedRange() throws IOException {
         for (int i = 0; i < 5; i++) {
             append(log(), "v".repeat(3000));
         }
         LogSegment segment = log().store().active();
         SegmentWalk walk = new SegmentWalk(
-                new TolerantSource((target, position) -> {
+                TolerantSource.thorough((target, position) -> {
                     if (position < 8192 && position + target.remaining() > 4096) {
                         throw new IOException("Input/output error");
                     }

@@ -165,7 +165,7 @@ class RangeDiscardTest {
         end(2, true);
         own.flip(2, CHECKED_BYTE);
         own.flip(5, CHECKED_BYTE);
-        RangeDiscard.run(own.log(), own.findDamage().getFirst(), own.findDamage());
+        RangeDiscard.run(own.log(), own.findDamage().getFirst(), own.findDamage(), RangeDiscard.Decider.OPERATOR);
         assertOutcomes();
     }
 
@@ -210,10 +210,29 @@ class RangeDiscardTest {
         assertThatThrownBy(() -> RangeDiscard.run(own.log(), first)).hasMessageContaining("12-13");
         assertThat(own.log().dir().list()).noneMatch(name -> name.endsWith(".cleaned"));
 
-        RangeDiscard.run(own.log(), first, own.findDamage());
+        RangeDiscard.run(own.log(), first, own.findDamage(), RangeDiscard.Decider.OPERATOR);
 
         assertThat(LogFixture.values(own.log(), 0)).hasSize(20);
         assertThat(own.log().dir().list()).contains("discarded-bytes-2-3", "discarded-bytes-12-13");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aRangeIsNotGivenUpIfItHoldsSeveralSoundBatchesWithLaterOffsets(int laterBatches) throws IOException {
+        own.fill(offset -> pair(offset, 5, 10));
+        for (int batch = 0; batch < laterBatches; batch++) {
+            // This adds 2,048 to the offset.
+            own.flip(18 - 2L * batch, Long.BYTES - 2);
+        }
+        DamagedRange range = own.findDamage().getFirst();
+
+        if (laterBatches == 1) {
+            RangeDiscard.run(own.log(), range);
+            assertThat(own.findDamage()).isEmpty();
+        } else {
+            assertThatThrownBy(() -> RangeDiscard.run(own.log(), range)).hasMessageContaining("later offsets");
+            assertThat(own.findDamage()).containsExactly(range);
+        }
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -157,6 +158,17 @@ class RangeRepairTest {
         own.cut(6, 30);
         own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});
         assertRefused(other, "no room");
+    }
+
+    @Test
+    void aFullDiskIsRepairedByFetchingTwiceUnlessTheSourceChanges() throws IOException {
+        fillBoth(10);
+        own.flip(6, CHECKED_BYTE);
+        own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});
+        Iterator<MemoryRecords> responses =
+                List.of(pair(6, 5, 10), pair(8, 5, 10)).iterator();
+        assertRefused((offset, bytes) -> responses.next(), "its copy has changed");
+        assertRepaired();
     }
 
     @Test

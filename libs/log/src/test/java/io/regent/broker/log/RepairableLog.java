@@ -68,6 +68,10 @@ public final class RepairableLog implements RangeRepair.Source, AutoCloseable {
         return log;
     }
 
+    public void pass(long ms) {
+        fixture.time.sleep(ms);
+    }
+
     /** Returns a batch of two records. */
     public static MemoryRecords pair(long offset, int epoch, int valueBytes) {
         SimpleRecord record = LogFixture.record(LogFixture.START_MS + offset, "k", "v".repeat(valueBytes));

@@ -31,6 +31,10 @@ final class FileWindow {
         return buffer.slice(index, length);
     }
 
+    SegmentWalk.Source source() {
+        return file;
+    }
+
     ByteBuffer buffer() {
         return buffer;
     }
@@ -67,9 +71,14 @@ final class FileWindow {
         start = position;
         bytesRead += size;
         int read = 0;
-        while (read >= 0 && buffer.hasRemaining()) {
+        // Only the wanted bytes are insisted on, since reading ahead may meet bad sectors.
+        while (read >= 0 && buffer.position() < Math.min(length, size)) {
             read = file.read(buffer, (long) position + buffer.position());
         }
-        Arrays.fill(buffer.array(), buffer.position(), size, (byte) 0);
+        if (read >= 0) {
+            buffer.limit(buffer.position());
+        } else {
+            Arrays.fill(buffer.array(), buffer.position(), size, (byte) 0);
+        }
     }
 }

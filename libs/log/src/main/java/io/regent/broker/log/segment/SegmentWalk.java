@@ -21,7 +21,15 @@ public final class SegmentWalk {
     @FunctionalInterface
     public interface Source {
         int read(ByteBuffer target, long position) throws IOException;
+
+        /** Returns the first part between two positions for which a {@link TolerantSource} has given zeros. */
+        default Optional<Unreadable> unreadableIn(int position, int endPosition) {
+            return Optional.empty();
+        }
     }
+
+    /** A part of a file that the disk could not read, with the {@link DamagedRange#reason} for its batches. */
+    public record Unreadable(int position, int endPosition, String reason) {}
 
     /**
      * How far a segment extends.
@@ -110,14 +118,16 @@ public final class SegmentWalk {
     }
 
     private DamagedRange skipTo(Optional<BatchHeader> sound, String reason) {
+        int endPosition = sound.map(BatchHeader::position).orElse(extent.size());
+        Optional<Unreadable> unreadable = file.source().unreadableIn(position, endPosition);
         DamagedRange range = new DamagedRange(
-                DamagedRange.Kind.RECORDS,
+                unreadable.isPresent() ? DamagedRange.Kind.UNREADABLE : DamagedRange.Kind.RECORDS,
                 extent.baseOffset(),
                 position,
-                sound.map(BatchHeader::position).orElse(extent.size()),
+                endPosition,
                 nextOffset,
                 sound.map(BatchHeader::firstOffset).orElse(extent.endOffset()),
-                reason);
+                unreadable.map(Unreadable::reason).orElse(reason));
         position = range.endPosition();
         nextOffset = range.endOffset();
         return range;
@@ -162,9 +172,14 @@ public final class SegmentWalk {
     }
 
     /**
-     * Skips pages of zeros, of which a file may have a gigabyte. Only a batch's offset and length can begin in them.
+     * Skips what is unreadable, and pages of zeros, of which a file may have a gigabyte. Only a batch's offset and
+     * length can begin in those.
      */
     private int nextCandidate(int candidate) throws IOException {
+        Optional<Unreadable> unreadable = file.source().unreadableIn(candidate, candidate + 1);
+        if (unreadable.isPresent()) {
+            return unreadable.get().endPosition();
+        }
         int page = ZEROS.capacity();
         boolean isEmptyPage = (candidate + Records.LOG_OVERHEAD) % page == 0
                 && extent.size() - candidate >= 2 * page
@@ -202,8 +217,12 @@ public final class SegmentWalk {
         int at = batch.position() + (batch.hasCurrentFormat() ? Records.HEADER_SIZE_UP_TO_MAGIC : Records.LOG_OVERHEAD);
         int index = file.load(at, Integer.BYTES);
         long stored = Integer.toUnsignedLong(file.buffer().getInt(index));
-        return stored
-                == file.checksum(
-                        batch.hasCurrentFormat() ? new CRC32C() : new CRC32(), at + Integer.BYTES, batch.endPosition());
+        long computed = file.checksum(
+                batch.hasCurrentFormat() ? new CRC32C() : new CRC32(), at + Integer.BYTES, batch.endPosition());
+        // The zeros that stand for an unreadable page may be what was written there.
+        return stored == computed
+                && file.source()
+                        .unreadableIn(batch.position(), batch.endPosition())
+                        .isEmpty();
     }
 }

@@ -6,21 +6,28 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * The tagged fields with which replicas coordinate the removal of tombstones and markers, as docs/design/compaction.md
- * describes. Each holds one offset for one partition. Brokers that do not know a tag ignore it.
+ * The tagged fields that hold one offset for one partition. With them, replicas coordinate the removal of tombstones
+ * and markers (docs/design/compaction.md), and deal with missing segments (docs/design/damage.md). Brokers that do not
+ * know a tag ignore it.
  */
-public enum CompactionTags {
+public enum OffsetTags {
     /** In an OffsetForLeaderEpoch request: the sender's cleaner waits for the records below this offset. */
     WANTED(20_000),
     /** In its response: the records below this offset are committed, and flushed on the responding broker. */
     STORED(20_001),
     /** In a Fetch response: the leader has removed tombstones or markers below this offset. */
-    REMOVED_BELOW(20_002);
+    REMOVED_BELOW(20_002),
+    /** In a repair's Fetch response, beside KAFKA_STORAGE_ERROR: the replica has no bytes up to this offset. */
+    MISSING_BELOW(20_304),
+    /** In a ListOffsets request: the follower lacks records below this offset, and would copy a sound log again. */
+    LACKING_BELOW(20_305),
+    /** In its response: the leader knows of no damage in its log, which ends at this offset. */
+    SOUND_BELOW(20_306);
 
     /** Kafka numbers its own tags from 0. */
     private final int tag;
 
-    CompactionTags(int tag) {
+    OffsetTags(int tag) {
         this.tag = tag;
     }
 

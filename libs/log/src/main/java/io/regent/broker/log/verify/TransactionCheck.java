@@ -120,6 +120,10 @@ public final class TransactionCheck {
 
     private boolean hasRightStart(IndexFile.Entry entry) {
         lowestOffset = Math.min(lowestOffset, entry.firstOffset());
+        if (entry.firstOffset() == entry.offset()) {
+            // Old versions of Kafka index an abort without records in this way.
+            return !tracker.needsEntry(entry.value());
+        }
         return entry.firstOffset() < entry.offset() && tracker.mayBeginAt(entry.value(), entry.firstOffset());
     }
 

@@ -13,8 +13,8 @@
  *       names begin with {@code Producer}.
  *   <li>Rolls, truncation and deletion: {@code LogMaintenance}, {@code SegmentFiles}, {@code LogRetention},
  *       {@code BlockedRetention}, {@code TimeIndexChecks}, {@code FileTimes}, {@code TombstoneState}.
- *   <li>Loading and recovery: {@code LogLoader}, {@code InterruptedSwaps}, {@code SegmentOpener},
- *       {@code SegmentRecovery}, {@code LostTails}, {@code ResumePoints}.
+ *   <li>Loading and recovery: {@code LogLoader}, {@code InterruptedSwaps}, {@code OverlappingSegments},
+ *       {@code OutdatedBytes}, {@code SegmentOpener}, {@code SegmentRecovery}, {@code LostTails}, {@code ResumePoints}.
  * </ul>
  */
 package io.regent.broker.log;

@@ -7,6 +7,7 @@ import io.regent.admin.common.Units;
 import io.regent.admin.disk.DurableFiles;
 import io.regent.admin.disk.LogFiles;
 import io.regent.admin.output.Document;
+import io.regent.broker.log.OutdatedBytes;
 import io.regent.broker.log.directory.RecordedOffsets;
 import io.regent.broker.log.files.LogDirNames;
 import io.regent.broker.log.files.SnapshotFormat;
@@ -174,6 +175,10 @@ public final class LogDump {
                 StoredSegment.offsetOf(file).ifPresent(offset -> reached.put(file, offset));
             } else if (file.endsWith(EPOCHS) || file.endsWith(METADATA)) {
                 read(file, () -> dumpFile(file));
+            } else if (OutdatedBytes.isName(name(file))) {
+                out.note(
+                        file,
+                        "A start has set it aside, because another segment spans its offsets. It is no part of the log.");
             }
         }
         Path real = log.toRealPath();

@@ -258,6 +258,31 @@ class DumpTest {
     }
 
     @Test
+    void bytesThatWereSetAsideAreOnlyANote() throws IOException {
+        Files.writeString(log.resolve("outdated-bytes-2"), "no batch");
+
+        assertThat(dump(log + " --summary").exitsWith(0).out()).contains("outdated-bytes-2", "has set it aside");
+    }
+
+    /** Old versions of Kafka index an abort without records as a transaction that begins at its marker. */
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 1"})
+    void onlyAnAbortWithoutRecordsMayBeginAtItsMarker(boolean hasRecords, int exitCode) throws IOException {
+        Path written = write(
+                "payments-0",
+                hasRecords
+                        ? MemoryRecords.withTransactionalRecords(0, Compression.NONE, 7, V0, 0, 0, record(0))
+                        : MemoryRecords.withRecords(0, Compression.NONE, 0, record(0)),
+                MemoryRecords.withEndTransactionMarker(
+                        1, 1001, 0, 7, V0, new EndTransactionMarker(ControlRecordType.ABORT, 9)));
+        try (LogSegment segment = open(written, 0)) {
+            segment.txnIndex().append(new AbortedTxn(7, 1, 1, 2));
+        }
+
+        dump(written).exitsWith(exitCode);
+    }
+
+    @Test
     void aFallingEpochIsOnlyANote() throws IOException {
         Path restored = write(
                 "restored-0",

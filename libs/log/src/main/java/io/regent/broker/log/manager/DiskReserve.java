@@ -31,6 +31,9 @@ public final class DiskReserve {
     /** A move is suggested only if more than this share of a directory's bytes is in logs that fit elsewhere. */
     private static final double MOVABLE_SHARE = 0.1;
 
+    /** One faulty copy of a directory can affect thousands of logs, which would bury all other findings. */
+    private static final int MAX_OUTDATED_LOGS = 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
     private static final HealthFinding.Kind NEAR = new HealthFinding.Kind(
             "disk-near-reserve",
@@ -81,6 +84,7 @@ public final class DiskReserve {
     /** Reads the free space. Near the reserve, neither retention nor the removal of files waits for its usual time. */
     public void check() {
         directories.live().forEach(dir -> directories.onDisk(dir, "writing postponed checkpoints", dir.space()::check));
+        manager.allLogs().forEach(log -> log.outdatedBytes().forgetRemoved());
         if (directories.live().stream().anyMatch(dir -> dir.space().last().isNearReserve())) {
             manager.deleteOldSegments();
             directories.live().stream()
@@ -119,11 +123,15 @@ public final class DiskReserve {
     }
 
     /**
-     * Reports the disks that are near their reserve or have reached it, and the logs that the cleaner fails to shrink.
-     * It names no path, and never blocks.
+     * Reports the disks that are near their reserve or have reached it, the logs that the cleaner fails to shrink, and
+     * those with bytes that were set aside. It names no path, and never blocks.
      */
     public List<HealthFinding> findings(String broker) {
         List<HealthFinding> findings = new ArrayList<>(manager.cleaner().warnings(broker));
+        manager.allLogs().stream()
+                .flatMap(log -> log.outdatedBytes().warning(broker).stream())
+                .limit(MAX_OUTDATED_LOGS)
+                .forEach(findings::add);
         for (LogDirectory dir : directories.live()) {
             DiskSpace.Reading now = dir.space().last();
             // A large disk that is mostly filled by something else, as on a laptop, is no reason to warn.

@@ -21,6 +21,8 @@ import org.apache.kafka.storage.internals.log.TimestampOffset;
  * empty or missing.
  */
 public record IndexEnds(Optional<OffsetPosition> position, Optional<TimestampOffset> time) {
+    public static final IndexEnds NONE = new IndexEnds(Optional.empty(), Optional.empty());
+
     private static final int POSITION_BYTES = 8;
     private static final int TIME_BYTES = 12;
 
@@ -68,17 +70,15 @@ public record IndexEnds(Optional<OffsetPosition> position, Optional<TimestampOff
      *
      * @throws CorruptIndexException if an index ends in zeros, or the time index lacks all its entries
      */
-    public static IndexEnds requireWritten(LogSegment segment) throws IOException {
-        IndexEnds ends = of(segment);
+    public void requireWritten(LogSegment segment) {
         // The first batch never gets an entry in the offset index.
-        if (ends.position.filter(last -> last.position == 0).isPresent()) {
+        if (position.filter(last -> last.position == 0).isPresent()) {
             throw new CorruptIndexException(segment.offsetIndexFile() + " ends in zeros");
         }
-        long timestamp = ends.timestamp();
+        long timestamp = timestamp();
         if (timestamp <= 0 && (segment.timeIndexFile().length() > TIME_BYTES || beginsAfter(segment, timestamp))) {
             throw new CorruptIndexException(segment.timeIndexFile() + " lacks its last entry");
         }
-        return ends;
     }
 
     private static boolean beginsAfter(LogSegment segment, long timestamp) {
@@ -103,6 +103,12 @@ public record IndexEnds(Optional<OffsetPosition> position, Optional<TimestampOff
     public boolean lieBelow(long offset) {
         return position.map(last -> last.offset < offset).orElse(true)
                 && time.map(last -> last.offset < offset).orElse(true);
+    }
+
+    /** Whether either entry names this offset. */
+    public boolean names(long offset) {
+        return position.filter(last -> last.offset == offset).isPresent()
+                || time.filter(last -> last.offset == offset).isPresent();
     }
 
     /** The largest timestamp of the segment, according to its time index. */

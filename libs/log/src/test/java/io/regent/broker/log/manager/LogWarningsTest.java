@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
+import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +102,53 @@ class LogWarningsTest {
 
         assertThat(warnings.list).isEmpty();
         assertThat(log.store().recoveryPoint()).isEqualTo(2);
+    }
+
+    @Test
+    void bytesThatWereSetAsideAreReportedUntilAnOperatorRemovesThem() throws IOException {
+        Path aside = restartWithOverlap();
+        logs.manager.reserve().check();
+        logs.manager.deleteOldSegments();
+        logs.close();
+        logs.start();
+
+        assertThat(HealthFinding.sentences(logs.manager.reserve().findings("broker 1")))
+                .singleElement()
+                .asString()
+                .contains("broker 1", "partition 0", "outdated-bytes-3", "topic events");
+
+        Files.delete(aside);
+        logs.manager.reserve().check();
+        assertThat(logs.manager.reserve().findings("broker 1")).isEmpty();
+    }
+
+    @Test
+    void retentionRemovesBytesThatWereSetAsideOnceTheLogStartHasPassedThem() throws IOException {
+        Path aside = restartWithOverlap();
+        log.maybeIncrementLogStartOffset(5, LogStartOffsetIncrementReason.ClientRecordDeletion);
+        logs.manager.deleteOldSegments();
+        assertThat(aside).exists();
+        assertThat(logs.manager.reserve().findings("broker 1")).hasSize(1);
+
+        log.maybeIncrementLogStartOffset(6, LogStartOffsetIncrementReason.ClientRecordDeletion);
+        logs.manager.deleteOldSegments();
+        assertThat(aside).doesNotExist();
+        assertThat(logs.manager.reserve().findings("broker 1")).isEmpty();
+    }
+
+    /** Restores the segment of the offsets 3 to 5 after the cleaner has merged it. Returns where it is set aside. */
+    private Path restartWithOverlap() throws IOException {
+        writeSegment(3);
+        writeSegment(3);
+        Path merged = LogFileUtils.logFile(log.dir(), 3).toPath();
+        byte[] outdated = Files.readAllBytes(merged);
+        assertThat(logs.manager.cleaner().cleanDue()).isTrue();
+        logs.close();
+        Files.write(merged, outdated, StandardOpenOption.CREATE_NEW);
+        logs.start();
+        log = logs.log(log.topicPartition());
+        log.updateHighWatermark(6);
+        return merged.resolveSibling("outdated-bytes-3");
     }
 
     private void writeSegment(int keys) {

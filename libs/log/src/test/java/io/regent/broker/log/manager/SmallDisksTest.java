@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.FileRecords;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -160,6 +161,30 @@ class SmallDisksTest {
 
         assertThat(warnings()).contains("refuses producers");
         assertThat(warnings().contains("regent disks balance")).as(warnings()).isEqualTo(suggests);
+    }
+
+    @Test
+    void anOverlapStaysIfTheDiskHasNoRoomForItsBytes() throws Exception {
+        start(MB, "size=25m", "tmpfs");
+        Path dir = Files.createDirectory(temp.resolve("a/logs/events-0"));
+        Path earlier = writeSegment(dir, 0, 41);
+        writeSegment(dir, 1, 42);
+        long bytes = Files.size(earlier);
+
+        assertThat(log(0).logEndOffset()).isEqualTo(42);
+        assertThat(earlier).hasSize(bytes);
+        assertThat(dir).isDirectoryNotContaining("glob:**outdated-bytes*");
+    }
+
+    private static Path writeSegment(Path dir, long baseOffset, long endOffset) throws Exception {
+        Path file = dir.resolve("%020d.log".formatted(baseOffset));
+        try (FileRecords records = FileRecords.open(file.toFile())) {
+            for (long offset = baseOffset; offset < endOffset; offset++) {
+                records.append(MemoryRecords.withRecords(
+                        offset, Compression.NONE, new SimpleRecord(LogFixture.START_MS, VALUE)));
+            }
+        }
+        return file;
     }
 
     private PartitionLog compactedLog(int segmentBytes) throws Exception {

@@ -109,8 +109,8 @@ final class OverlappingSegments {
                 if (walk.next() instanceof SegmentWalk.Sound(BatchHeader batch, var bytes)) {
                     firstBatches.putIfAbsent(baseOffsets.floor(batch.lastOffset()), batch);
                     // No checksum covers an offset, so a batch behind a gap needs an index to confirm it. Kafka may
-                    // have
-                    // indexed a flipped offset, but such a batch would exactly fill the gap before the next segment.
+                    // have indexed a flipped offset, but such a batch would exactly fill the gap before the next
+                    // segment.
                     boolean fillsGap = Long.bitCount(batch.firstOffset() ^ end) == 1
                             && baseOffsets.contains(end + batch.nextOffset() - batch.firstOffset());
                     boolean isConfirmed =

@@ -1,0 +1,108 @@
+package io.regent.it.storage.mishap;
+
+import io.regent.it.storage.mishap.Outcome.Fact;
+import io.regent.it.storage.mishap.Outcome.Reading;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Holds this build's outcome of a row against those of the other products. Pure. */
+record Comparison(Row row, Map<Product, Outcome> outcomes) {
+    private static final int EXTRA_WAIT_SECONDS = 35;
+
+    private static final Comparator<Reading> BEST_FIRST = Comparator.comparingInt(Reading::amount)
+            .reversed()
+            .thenComparingInt(Reading::wrong)
+            .thenComparingInt(Reading::seconds);
+
+    /** Lists the rules that the row breaks. */
+    List<String> violations() {
+        List<String> found = new ArrayList<>();
+        if (outcomes.size() < Product.values().length) {
+            found.add("only " + outcomes.keySet() + " have an outcome");
+        } else {
+            found.addAll(costsOf("Java's consumer", Outcome::java));
+            found.addAll(costsOf("librdkafka", Outcome::librdkafka));
+            found.addAll(outages());
+            found.addAll(losses());
+            found.addAll(hiddenGaps());
+        }
+        return found.stream().map(text -> "row " + row.title() + ": " + text).toList();
+    }
+
+    private Outcome ours() {
+        return outcomes.get(Product.THIS_BUILD);
+    }
+
+    /** Returns the outcomes of the products that do not look for damage. */
+    private Stream<Outcome> unsuspecting() {
+        return Stream.of(Product.KAFKA, Product.REGENT_1_1).map(outcomes::get);
+    }
+
+    private List<String> costsOf(String client, Function<Outcome, Reading> reading) {
+        Reading ours = reading.apply(ours());
+        Reading best = unsuspecting().map(reading).min(BEST_FIRST).orElseThrow();
+        boolean mayWait = row.has(Exemption.DIFFERENT_GAPS) || row.has(Exemption.FOLLOWER_AT_GAP);
+        List<String> found = new ArrayList<>();
+        if (!mayWait && ours.amount() < best.amount()) {
+            found.add("%s gets %d records instead of %d".formatted(client, ours.amount(), best.amount()));
+        }
+        if (!mayWait && ours.seconds() > best.seconds() + EXTRA_WAIT_SECONDS) {
+            found.add("%s waits %d s instead of %d s".formatted(client, ours.seconds(), best.seconds()));
+        }
+        if (!row.has(Exemption.LOST_ABORT_MARKER) && ours.wrong() > best.wrong()) {
+            found.add("%s gets %d wrong records instead of %d".formatted(client, ours.wrong(), best.wrong()));
+        }
+        return found;
+    }
+
+    private List<String> outages() {
+        List<String> found = new ArrayList<>();
+        if (isOnlyOurs(Fact.NO_WRITES) && !row.has(Exemption.FOLLOWER_AT_GAP)) {
+            found.add("writes are refused");
+        }
+        if (isOnlyOurs(Fact.ENDED)) {
+            found.add("a broker has ended");
+        }
+        return found;
+    }
+
+    private boolean isOnlyOurs(Fact fact) {
+        return ours().has(fact) && !unsuspecting().allMatch(outcome -> outcome.has(fact));
+    }
+
+    private List<String> losses() {
+        if (row.has(Exemption.REMOVED_WHILE_OPEN)) {
+            return List.of();
+        }
+        return Stream.of(
+                        lossOf("keeps", Outcome::kept),
+                        lossOf(
+                                "delivers to Java's consumer",
+                                outcome -> outcome.java().records()),
+                        lossOf(
+                                "delivers to librdkafka",
+                                outcome -> outcome.librdkafka().records()))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private List<String> lossOf(String verb, Function<Outcome, BitSet> records) {
+        BitSet lost = (BitSet) records.apply(outcomes.get(Product.REGENT_1_2)).clone();
+        lost.andNot(records.apply(ours()));
+        return lost.isEmpty()
+                ? List.of()
+                : List.of("only 1.2.0 %s %d records between %d and %d"
+                        .formatted(verb, lost.cardinality(), lost.nextSetBit(0), lost.length() - 1));
+    }
+
+    private List<String> hiddenGaps() {
+        boolean isHidden = outcomes.get(Product.REGENT_1_2).has(Fact.REPORTED)
+                && Stream.of(Fact.REPORTED, Fact.WHOLE, Fact.GIVEN_UP).noneMatch(ours()::has);
+        return isHidden ? List.of("a gap that 1.2.0 reports is not reported, repaired or given up") : List.of();
+    }
+}

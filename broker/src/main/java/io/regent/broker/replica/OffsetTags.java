@@ -15,7 +15,9 @@ public enum OffsetTags {
     WANTED(20_000),
     /** In its response: the records below this offset are committed, and flushed on the responding broker. */
     STORED(20_001),
-    /** In a Fetch response: the leader has removed tombstones or markers below this offset. */
+    /**
+     * In a Fetch response to a follower or a repair: the replica has removed tombstones or markers below this offset.
+     */
     REMOVED_BELOW(20_002),
     /** In a repair's Fetch response, beside KAFKA_STORAGE_ERROR: the replica has no bytes up to this offset. */
     MISSING_BELOW(20_304),

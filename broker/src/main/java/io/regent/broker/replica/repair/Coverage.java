@@ -4,6 +4,7 @@ import io.regent.broker.log.UnrepairableException;
 import java.io.IOException;
 import java.util.Objects;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.record.RecordBatch;
 
 /** How much of a missing range another replica has. */
@@ -13,7 +14,9 @@ enum Coverage {
     /** It has a record, and serves both ends of the range. */
     ALL,
     /** It has a part of the range, or cannot show what it has. */
-    UNCERTAIN;
+    UNCERTAIN,
+    /** It does not let this broker read the topic, so it may have all of the range. */
+    DENIED;
 
     /** The size of a fetch. The first record ends the search, so it is small. */
     private static final int PROBE_BYTES = 64 << 10;
@@ -26,8 +29,8 @@ enum Coverage {
     static Coverage of(OtherReplica replica, long firstOffset, long endOffset) throws IOException {
         try {
             return search(replica, firstOffset, endOffset);
-        } catch (UnrepairableException | KafkaException refusedOrDamaged) {
-            return UNCERTAIN;
+        } catch (UnrepairableException | KafkaException e) {
+            return e.getCause() instanceof AuthorizationException ? DENIED : UNCERTAIN;
         }
     }
 

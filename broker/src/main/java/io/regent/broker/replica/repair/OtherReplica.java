@@ -2,6 +2,7 @@ package io.regent.broker.replica.repair;
 
 import io.regent.broker.log.RangeRepair;
 import java.io.IOException;
+import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;
 
 /** Another broker's replica of a damaged log, in whatever role. */
@@ -20,4 +21,10 @@ interface OtherReplica extends RangeRepair.Source {
     long logStartOffset() throws IOException;
 
     long logEndOffset() throws IOException;
+
+    /**
+     * Returns the offset below which its cleaner has removed tombstones or markers, if that lies above the given one.
+     * Kafka and Regent 1.2.0 never say.
+     */
+    OptionalLong removedBelow(long offset) throws IOException;
 }

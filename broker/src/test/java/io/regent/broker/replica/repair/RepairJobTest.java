@@ -15,7 +15,9 @@ import io.regent.broker.replica.control.TestBroker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,6 +62,11 @@ class RepairJobTest {
         @Override
         public MemoryRecords fetch(long offset, int maxBytes) throws IOException {
             return source.fetch(offset, maxBytes);
+        }
+
+        @Override
+        public OptionalLong removedBelow(long offset) {
+            return OptionalLong.empty();
         }
     }
 
@@ -227,6 +235,55 @@ class RepairJobTest {
             outsideIsr = List.of(partial);
             run(1, List.of());
             assertThat(own.log().damage().isSkippable(range, false)).isTrue();
+        }
+    }
+
+    @Test
+    void clientsWaitForAMemberOfTheIsrThatDeniesThisBrokerTheTopic() throws IOException {
+        DamagedRange range = loseFrom(0);
+        own.pass(30_000);
+
+        run(RepairJob.LASTING_ROUNDS + 1, List.of(), DENYING);
+
+        assertThat(own.log().damage().isSkippable(range, false)).isFalse();
+        assertThat(own.log().damage().isSkippable(range, true))
+                .as("without another member")
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 20, true", "6, 6, false", "0, 20, false"})
+    void aCompactedRangeStaysIfItMayHaveDeletedEarlierRecords(long cutAt, long removedThere, boolean stays)
+            throws IOException {
+        loseFrom(cutAt);
+        own.log().updateConfig(new LogConfig(Map.of("cleanup.policy", "compact")));
+        outsideIsr = List.of(new CompactedReplica(sound, removedThere));
+
+        run(1, List.of());
+
+        assertThat(own.log().damage().isSound()).isEqualTo(!stays);
+    }
+
+    /** A replica whose cleaner has removed all records below offset 20. */
+    private record CompactedReplica(RepairableLog log, long tombstonesRemovedBelow) implements OtherReplica {
+        @Override
+        public MemoryRecords fetch(long offset, int maxBytes) throws IOException {
+            return log.fetch(Math.max(offset, 20), maxBytes);
+        }
+
+        @Override
+        public long logStartOffset() {
+            return 0;
+        }
+
+        @Override
+        public long logEndOffset() {
+            return 24;
+        }
+
+        @Override
+        public OptionalLong removedBelow(long offset) {
+            return offset < tombstonesRemovedBelow ? OptionalLong.of(tombstonesRemovedBelow) : OptionalLong.empty();
         }
     }
 

@@ -73,7 +73,11 @@ final class OverlappingSegments {
             BatchHeader shared = earlier.get().firstBatches().ceilingEntry(base).getValue();
             Optional<Contents> later = read(base, baseOffsets).filter(found -> !isNewer(found, shared, end));
             if (later.isEmpty() || !endsBy(later.get(), end)) {
-                boolean reachesFurther = later.isPresent() && later.get().confirmedEnd() > end;
+                // A later segment of an older leader epoch has records that a truncation had removed.
+                boolean reachesFurther = later.filter(found -> found.confirmedEnd() > end)
+                        .map(found -> found.firstBatches().firstEntry().getValue())
+                        .filter(first -> first.leaderEpoch() >= shared.leaderEpoch())
+                        .isPresent();
                 return (reachesFurther && shared.firstOffset() >= base && setEndAside(segment, shared, base))
                         || changed;
             }

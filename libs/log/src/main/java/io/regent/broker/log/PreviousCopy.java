@@ -50,7 +50,9 @@ public final class PreviousCopy {
                         segment.offsetIndexFile(),
                         segment.timeIndexFile(),
                         segment.txnIndex().file())) {
-                    if (file.exists()) {
+                    // Without an empty stand-in, a start finds that segment missing again, and keeps the later ones.
+                    if (file.exists()
+                            && (segment.size() > 0 || !file.equals(segment.log().file()))) {
                         Files.createLink(target.resolve(file.getName()), file.toPath());
                     }
                 }

@@ -14,6 +14,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.EndTransactionMarker;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,46 @@ class MissingRangesTest {
     }
 
     @Test
+    void theOldestSegmentsAreGivenUpAlthoughATransactionSpansThem() throws IOException {
+        addSegments(transactional(0), marker(1, ControlRecordType.COMMIT), pair(2, 5, 10));
+
+        for (DamagedRange range : remove(0, 1)) {
+            giveUp(range);
+        }
+
+        assertThat(own.fetch(0, 1).firstBatch().baseOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aFileThatIsPutBackGetsAllItsAbortsAgain() throws IOException {
+        addSegments(transactional(0));
+        own.add(marker(1, ControlRecordType.ABORT));
+        own.add(transactional(2));
+        addSegments(marker(3, ControlRecordType.ABORT), pair(4, 5, 10));
+        byte[] saved = Files.readAllBytes(own.fileOf(1));
+        giveUp(remove(1).getFirst());
+
+        Files.write(own.fileOf(1), saved);
+        own.restart();
+
+        assertThat(own.log().abortedTransactions(0, 6))
+                .extracting(AbortedTxn::lastOffset)
+                .containsExactly(1L, 3L);
+    }
+
+    @Test
+    void verifyingAMissingSegmentDoesNotContinueThroughTheLaterOnes() throws IOException {
+        addSegments(pair(0, 5, 10), pair(2, 5, 10), pair(4, 5, 10));
+        remove(0, 2).forEach(own.log().damage()::forget);
+
+        own.log().verify(0, 0);
+
+        assertThat(own.log().damage().ranges())
+                .extracting(DamagedRange::offsets)
+                .containsExactly("0-1");
+    }
+
+    @Test
     void aFileThatIsPutBackBeneathTheBrokerIsNotGivenUp() throws IOException {
         addSegments(pair(0, 5, 10), pair(2, 5, 10));
         byte[] saved = Files.readAllBytes(own.fileOf(0));
@@ -172,7 +213,7 @@ class MissingRangesTest {
     }
 
     @Test
-    void theKeptSegmentsOfAnEmptiedLogOpenAsThatLogWithItsGap(@TempDir Path dir) throws IOException {
+    void theKeptSegmentsOfAnEmptiedLogOpenAsThatLogWithItsGapAlsoAfterACrash(@TempDir Path dir) throws IOException {
         addSegments(pair(0, 5, 10), pair(2, 5, 10));
         own.add(pair(4, 5, 10));
         remove(0);
@@ -184,7 +225,7 @@ class MissingRangesTest {
 
         assertThat(own.log().logEndOffset()).isZero();
         Files.move(own.log().dir().toPath().resolve(PreviousCopy.NAME), dir.resolve("orders-0"));
-        PartitionLog kept = new LogFixture(dir).open(LogFixture.config());
+        PartitionLog kept = new LogFixture(dir).open(LogFixture.config(), new LogLoader.Checkpoints(false, 0, 0));
         assertThat(LogFixture.values(kept, 2)).hasSize(4);
         assertThat(kept.damage().ranges()).extracting(DamagedRange::offsets).containsExactly("0-1");
         kept.closeHandlers();

@@ -290,6 +290,17 @@ class OverlappingSegmentsTest {
         assertThat(log.store().segments().baseOffsets()).containsExactly(0L, 100L, 120L);
     }
 
+    @Test
+    void aLaterSegmentOfAnOlderEpochDisplacesNoRecordsThatFollowedItsTruncation() throws IOException {
+        LongFunction<MemoryRecords> newer =
+                offset -> MemoryRecords.withRecords(offset, Compression.NONE, offset < 90 ? 0 : 1, record(offset));
+        copy(write(200, offset -> true, 100), "");
+        copy(write(newer, 150, offset -> true), "");
+        start(Stop.CLEAN, 150);
+
+        assertThat(setAside()).isEmpty();
+    }
+
     /**
      * The first copy ends at offset 200. The cleaner then merges all below 300, and the second copy deletes nothing.
      */

@@ -101,9 +101,11 @@ public final class SegmentFiles {
         remove(files, logDir);
     }
 
-    private static void markDeleted(List<LogSegment> files) throws IOException {
+    /** Gives the files of segments the suffix of deleted ones, unless they have it. */
+    static void markDeleted(List<LogSegment> files) throws IOException {
         for (LogSegment segment : files) {
             if (!segment.hasSuffix(DELETED_FILE_SUFFIX)) {
+                restoreNames(segment);
                 segment.changeFileSuffixes("", DELETED_FILE_SUFFIX);
             }
         }
@@ -161,7 +163,6 @@ public final class SegmentFiles {
             if (!addedOffsets.contains(segment.baseOffset())) {
                 segments.remove(segment.baseOffset());
             }
-            restoreNames(segment);
             deleteLater(List.of(segment), dir.getParent(), delayMs);
         }
         for (LogSegment segment : added) {

@@ -93,6 +93,15 @@ class MissingRangesTest {
     }
 
     @Test
+    void retentionPassesAFileThatWasRemovedBeneathTheBroker() throws IOException {
+        addSegments(pair(0, 5, 10), pair(2, 5, 10));
+        Files.delete(own.fileOf(0));
+        own.pass(own.log().config().retentionMs + 1_000);
+
+        assertThat(own.log().deleteOldSegments()).isEqualTo(2);
+    }
+
+    @Test
     void theBrokerAssumesNoCommitButAnOperatorMay() throws IOException {
         addSegments(transactional(0), marker(1, ControlRecordType.COMMIT), pair(2, 5, 10));
         DamagedRange range = remove(1).getFirst();

@@ -1,17 +1,15 @@
 package io.regent.broker.log;
 
 import com.google.common.io.Closer;
-import io.regent.broker.log.segment.BatchHeader;
 import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.IndexBuilder;
 import io.regent.broker.log.segment.SegmentWalk;
 import io.regent.broker.log.verify.TransactionCheck;
 import io.regent.broker.log.verify.TransactionTracker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.AbortedTxn;
-import org.apache.kafka.storage.internals.log.TimestampOffset;
 import org.apache.kafka.storage.internals.log.TransactionIndex;
 
 /**
@@ -30,9 +28,7 @@ final class IndexRebuild {
     private final ReplacementFile times;
     private final ReplacementFile aborts;
     private final TransactionCheck transactions;
-    private TimestampOffset largest = TimestampOffset.UNKNOWN;
-    private long indexedTimestamp = RecordBatch.NO_TIMESTAMP;
-    private int indexedPosition;
+    private final IndexBuilder indexes;
     private int position;
     private long nextOffset;
 
@@ -49,6 +45,7 @@ final class IndexRebuild {
         times = files.register(new ReplacementFile(old.segment.timeIndexFile()));
         aborts = files.register(new ReplacementFile(old.segment.txnIndex().file()));
         nextOffset = old.extent.baseOffset();
+        indexes = new IndexBuilder(nextOffset, log.config().indexInterval, offsets.out, times.out);
         transactions = new TransactionCheck(nextOffset, old.indexes.aborts(), tracker, false, this::write);
     }
 
@@ -65,7 +62,7 @@ final class IndexRebuild {
             old.requireUnchanged();
             read(appended);
             transactions.skipTo(store.extentOf(old.segment).endOffset());
-            indexLargest();
+            indexes.indexLargest();
             flush();
             log.maintenance().withdrawResumePoint(old.segment);
             store.onDisk("replacing indexes", () -> install(withTransactions));
@@ -99,7 +96,10 @@ final class IndexRebuild {
         SegmentWalk walk = new SegmentWalk(source, store.extentOf(old.segment), position, nextOffset);
         while (walk.hasNext()) {
             switch (walk.next()) {
-                case SegmentWalk.Sound sound -> add(sound.header(), sound.batch());
+                case SegmentWalk.Sound sound -> {
+                    transactions.add(sound.header(), sound.batch());
+                    indexes.add(sound.header());
+                }
                 case DamagedRange range -> {
                     if (range.endOffset() > Math.max(range.firstOffset(), log.logStartOffset())) {
                         throw new InspectedSegment.Changed();
@@ -109,31 +109,6 @@ final class IndexRebuild {
         }
         position = walk.position();
         nextOffset = walk.nextOffset();
-    }
-
-    private void add(BatchHeader header, RecordBatch batch) throws IOException {
-        transactions.add(header, batch);
-        if (batch.maxTimestamp() > largest.timestamp) {
-            largest = new TimestampOffset(batch.maxTimestamp(), header.lastOffset());
-        }
-        if (header.position() - indexedPosition > log.config().indexInterval) {
-            offsets.out.writeInt(relative(header.lastOffset()));
-            offsets.out.writeInt(header.position());
-            indexedPosition = header.position();
-            indexLargest();
-        }
-    }
-
-    private void indexLargest() throws IOException {
-        if (largest.timestamp > indexedTimestamp) {
-            times.out.writeLong(largest.timestamp);
-            times.out.writeInt(relative(largest.offset));
-            indexedTimestamp = largest.timestamp;
-        }
-    }
-
-    private int relative(long offset) {
-        return Math.toIntExact(offset - old.extent.baseOffset());
     }
 
     private void write(AbortedTxn entry) {

@@ -2,14 +2,14 @@ package io.regent.broker.log;
 
 import io.regent.broker.log.files.RollNote;
 import io.regent.broker.log.segment.IndexEnds;
+import io.regent.broker.log.segment.SegmentWalk;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
@@ -98,7 +98,8 @@ final class LostTails {
                 || (indexes.time().isPresent() && indexes.timestamp() != contents.maxTimestamp());
     }
 
-    private boolean mayBeLegalGap(LogSegment segment, IndexEnds indexes, Contents contents, long nextBase) {
+    private boolean mayBeLegalGap(LogSegment segment, IndexEnds indexes, Contents contents, long nextBase)
+            throws IOException {
         // A log whose policy is unknown has neither policy, and may have been compacted.
         if (config.compact
                 || !config.delete
@@ -113,32 +114,37 @@ final class LostTails {
         boolean vouched = indexes.time().filter(last -> last.offset == end - 1).isPresent()
                 && !LogFileUtils.producerSnapshotFile(dir, end).exists();
         // Compaction works from the start of the log, so its traces before this segment would not explain the gap.
-        return vouched
-                || segments.values(segment.baseOffset(), Long.MAX_VALUE).stream()
-                        .anyMatch(later -> contentsOf(later).sparse());
-    }
-
-    private Contents contentsOf(LogSegment segment) {
-        return scanned.computeIfAbsent(segment.baseOffset(), base -> scan(segment, 0));
-    }
-
-    private static Contents scan(LogSegment segment, int position) {
-        Contents found = new Contents(segment.baseOffset(), RecordBatch.NO_TIMESTAMP, false);
-        try {
-            for (RecordBatch batch : segment.log().batchesFrom(position)) {
-                if (batch.magic() > RecordBatch.CURRENT_MAGIC_VALUE || !batch.isValid()) {
-                    break;
-                }
-                found = new Contents(
-                        batch.nextOffset(),
-                        Math.max(found.maxTimestamp(), batch.maxTimestamp()),
-                        found.sparse() || count(batch) < batch.nextOffset() - found.nextOffset());
-            }
-            return found;
-        } catch (CorruptRecordException | InvalidRecordException e) {
-            // Recovery reports the invalid batch, and ends the log there.
-            return found;
+        if (vouched) {
+            return true;
         }
+        for (LogSegment later : segments.values(segment.baseOffset(), Long.MAX_VALUE)) {
+            if (contentsOf(later).sparse()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Contents contentsOf(LogSegment segment) throws IOException {
+        if (!scanned.containsKey(segment.baseOffset())) {
+            scanned.put(segment.baseOffset(), scan(segment, 0));
+        }
+        return scanned.get(segment.baseOffset());
+    }
+
+    /** Reads up to the first damaged batch, at which recovery ends the log. */
+    private static Contents scan(LogSegment segment, int position) throws IOException {
+        Contents found = new Contents(segment.baseOffset(), RecordBatch.NO_TIMESTAMP, false);
+        var extent = new SegmentWalk.Extent(segment.baseOffset(), Long.MAX_VALUE, segment.size());
+        SegmentWalk walk = SegmentWalk.toFirstDamage(
+                segment.log().channel()::read, extent, position, segment.baseOffset(), ByteBuffer.allocate(0));
+        while (walk.hasNext() && walk.next() instanceof SegmentWalk.Sound sound) {
+            found = new Contents(
+                    walk.nextOffset(),
+                    Math.max(found.maxTimestamp(), sound.header().maxTimestamp()),
+                    found.sparse() || count(sound.batch()) < walk.nextOffset() - found.nextOffset());
+        }
+        return found;
     }
 
     private static long count(RecordBatch batch) {

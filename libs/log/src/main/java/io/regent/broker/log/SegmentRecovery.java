@@ -1,10 +1,12 @@
 package io.regent.broker.log;
 
 import io.regent.broker.log.files.ResumePoint;
+import io.regent.broker.log.segment.BatchHeader;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.log.segment.EpochCheck;
+import io.regent.broker.log.segment.IndexBuilder;
 import io.regent.broker.log.segment.IndexWriter;
-import io.regent.broker.log.segment.SegmentChunks;
+import io.regent.broker.log.segment.SegmentWalk;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,12 +15,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.MutableRecordBatch;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.utils.Utils;
@@ -28,10 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks every batch of a segment, and rebuilds its indexes up to the first invalid batch outside the skipped ranges.
- * For a sound segment, the result is that of {@link LogSegment#recover}, which needs two system calls for each batch;
- * this class reads large chunks, and maps no index. Used once, by the thread that loads the log. It leaves the records
- * as they are.
+ * Walks through a segment, and rebuilds its indexes up to the first damaged batch outside the skipped ranges. For a
+ * sound segment, the result is that of {@link LogSegment#recover}, which needs two system calls for each batch; this
+ * class reads large chunks, and maps no index. Used once, by the thread that loads the log. It leaves the records as
+ * they are.
+ *
+ * <p>{@link SegmentWalk} decides which batches are valid. Recovery adds two rules about the tail of a log, which has no
+ * sound neighbour to be judged by: {@link #requireUnmoved} and {@link #requireNoReturn}.
  */
 final class SegmentRecovery {
     private static final int CHUNK_BYTES = 256 * 1024;
@@ -49,6 +52,7 @@ final class SegmentRecovery {
     private final RecoveredTransactions transactions;
     private final LogEpochs epochs;
     private final long flushedTo;
+    private final long endOffset;
     private final long expectedEnd;
     private final Deque<DamagedRange> skipped = new ArrayDeque<>();
 
@@ -56,15 +60,11 @@ final class SegmentRecovery {
     private int position;
 
     private boolean hasGaps;
-    private int keptOffsetBytes;
-    private int keptTimeBytes;
-    private int indexedPosition;
-    private long indexedTimestamp = RecordBatch.NO_TIMESTAMP;
+    private Optional<ResumePoint> from = Optional.empty();
     private int previousEpoch = RecordBatch.NO_PARTITION_LEADER_EPOCH;
     private long nextOffset;
     private int latestEpoch;
-    private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
-    private long offsetOfMaxTimestamp;
+    private boolean foundTimestamps;
 
     /**
      * @param truncatedBytes how much the caller must remove from the end of the file
@@ -75,7 +75,7 @@ final class SegmentRecovery {
     /**
      * @param segment its indexes must not be mapped, see {@link SegmentOpener#withUnmappedIndexes}
      * @param flushedTo the offset below which the records are known to have reached the disk
-     * @param expectedEnd the next segment's base offset, or else the recovery point
+     * @param nextBase the base offset of the next segment, without which the log should end at the recovery point
      */
     SegmentRecovery(
             LogSegment segment,
@@ -83,15 +83,18 @@ final class SegmentRecovery {
             RecoveredTransactions transactions,
             LogEpochs epochs,
             long flushedTo,
-            long expectedEnd) {
+            Optional<Long> nextBase,
+            long recoveryPoint) {
         this.segment = segment;
         this.indexInterval = indexInterval;
         this.transactions = transactions;
-        this.expectedEnd = expectedEnd;
+        // Batches that overlap the next segment must not end the log, unless no index could even hold their offsets.
+        this.endOffset = nextBase.map(next -> Math.max(next, segment.baseOffset() + Integer.MAX_VALUE))
+                .orElse(Long.MAX_VALUE);
+        this.expectedEnd = nextBase.orElse(recoveryPoint);
         this.epochs = epochs;
         this.flushedTo = flushedTo;
         this.latestEpoch = epochs.latestEpoch().orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH);
-        this.offsetOfMaxTimestamp = segment.baseOffset();
         this.nextOffset = segment.baseOffset();
     }
 
@@ -99,12 +102,7 @@ final class SegmentRecovery {
     void skipTo(ResumePoint point) {
         position = point.last().end();
         nextOffset = point.offset();
-        keptOffsetBytes = point.offsets().bytes();
-        keptTimeBytes = point.times().bytes();
-        indexedPosition = point.indexing().position();
-        indexedTimestamp = point.indexing().timestamp();
-        maxTimestamp = point.indexing().largest().timestamp;
-        offsetOfMaxTimestamp = point.indexing().largest().offset;
+        from = Optional.of(point);
     }
 
     /** Lets recovery continue behind these ranges, which are in their order. */
@@ -125,7 +123,7 @@ final class SegmentRecovery {
     Result runRepeatably() throws IOException {
         Path index = segment.offsetIndexFile().toPath();
         Path unfinished = Path.of(index + SegmentFiles.CLEANED_SUFFIX);
-        if (keptOffsetBytes > 0) {
+        if (keptOffsetBytes() > 0) {
             Files.move(index, unfinished, StandardCopyOption.ATOMIC_MOVE);
         } else {
             Files.deleteIfExists(index);
@@ -146,17 +144,22 @@ final class SegmentRecovery {
 
     /** Whether any of the recovered batches has a timestamp. */
     boolean foundTimestamps() {
-        return maxTimestamp >= 0;
+        return foundTimestamps;
     }
 
     private Result writeIndexes(File offsetIndex) throws IOException {
         if (position == 0) {
             transactions.begin();
         }
-        try (IndexWriter offsets = new IndexWriter(offsetIndex, keptOffsetBytes);
-                IndexWriter times = new IndexWriter(segment.timeIndexFile(), keptTimeBytes)) {
+        try (IndexWriter offsets = new IndexWriter(offsetIndex, keptOffsetBytes());
+                IndexWriter times = new IndexWriter(
+                        segment.timeIndexFile(),
+                        from.map(point -> point.times().bytes()).orElse(0))) {
+            var indexes = new IndexBuilder(segment.baseOffset(), indexInterval, offsets.entries(), times.entries());
+            from.map(ResumePoint::indexing)
+                    .ifPresent(at -> indexes.resume(at.position(), at.timestamp(), at.largest()));
             try {
-                replayFile(offsets, times);
+                replayFile(indexes);
             } catch (CorruptRecordException | InvalidRecordException e) {
                 LOG.warn(
                         "Found an invalid batch at position {} of {}: {}",
@@ -164,35 +167,50 @@ final class SegmentRecovery {
                         segment.log().file(),
                         e.getMessage());
             }
-            indexMaxTimestamp(times);
+            indexes.indexLargest();
+            foundTimestamps = indexes.largest().timestamp >= 0;
         }
         return new Result(segment.size() - position, nextOffset);
     }
 
-    private void replayFile(IndexWriter offsets, IndexWriter times) throws IOException {
-        SegmentChunks chunks = new SegmentChunks(CHUNK.get());
+    private int keptOffsetBytes() {
+        return from.map(point -> point.offsets().bytes()).orElse(0);
+    }
+
+    private void replayFile(IndexBuilder indexes) throws IOException {
+        SegmentWalk walk = walkBelow(endOffset);
         while (position < segment.size()) {
             if (isAtDamage()) {
                 nextOffset = skipped.getFirst().endOffset();
                 position = skipped.removeFirst().endPosition();
+                walk = walkBelow(endOffset);
                 continue;
             }
-            int start = position;
-            MemoryRecords chunk = chunks.readWhole(segment.log(), start);
-            ByteBuffer bytes = chunk.buffer();
-            Iterator<MutableRecordBatch> batches = chunk.batchIterator();
-            while (!isAtDamage() && hasWholeBatch(bytes, position - start)) {
-                RecordBatch batch = batches.next();
-                batch.ensureValid();
-                requireContinuation(batch);
-                requireUnmoved(batch, bytes, position - start);
-                index(batch, offsets, times);
-                replay(batch);
-            }
-            if (position == start) {
-                return;
+            switch (walk.next()) {
+                case SegmentWalk.Sound sound -> replay(sound, indexes);
+                case DamagedRange range -> {
+                    replay(
+                            flushedBatch().orElseThrow(() -> new CorruptRecordException("It " + range.reason())),
+                            indexes);
+                    walk = walkBelow(endOffset);
+                }
             }
         }
+    }
+
+    /**
+     * Returns the next batch if it is flushed, and sound by itself. If two batches overlap, the walk cannot always tell
+     * which has moved, and that doubt must not delete a flushed one.
+     */
+    private Optional<SegmentWalk.Sound> flushedBatch() throws IOException {
+        return walkBelow(expectedEnd > nextOffset ? Math.min(expectedEnd, flushedTo) : flushedTo)
+                .peek();
+    }
+
+    /** Begins a walk behind the batches that were found valid so far. It replaces the last one. */
+    private SegmentWalk walkBelow(long offset) {
+        var extent = new SegmentWalk.Extent(segment.baseOffset(), offset, segment.size());
+        return SegmentWalk.toFirstDamage(segment.log().channel()::read, extent, position, nextOffset, CHUNK.get());
     }
 
     private boolean isAtDamage() {
@@ -200,97 +218,66 @@ final class SegmentRecovery {
     }
 
     /**
-     * Rejects a batch behind a gap if it would exactly fill the offsets up to whatever follows it. Nothing follows the
-     * log's last unflushed batch, so that one is rejected if it makes the only gap, and by one high bit. Compaction
-     * leaves smaller gaps of that form too often.
+     * Rejects a batch behind a gap if it would exactly fill the offsets up to whatever follows it, which may be torn.
+     * Nothing follows the log's last unflushed batch, so that one is rejected if it makes the only gap, and by one high
+     * bit. Compaction leaves smaller gaps of that form too often.
      */
-    private void requireUnmoved(RecordBatch batch, ByteBuffer chunk, int index) throws IOException {
-        long stored = chunk.getLong(index);
-        if (stored == nextOffset) {
-            return;
-        }
-        long following = expectedEnd;
-        int size = batch.sizeInBytes();
-        if (chunk.limit() - index - size >= Long.BYTES) {
-            following = chunk.getLong(index + size);
-        } else if (segment.size() - position - size >= Long.BYTES) {
+    private void requireUnmoved(BatchHeader batch) throws IOException {
+        long stored = batch.firstOffset();
+        long followingOffset = expectedEnd;
+        if (segment.size() - batch.endPosition() >= Long.BYTES) {
             ByteBuffer offset = ByteBuffer.allocate(Long.BYTES);
-            segment.log().readInto(offset, position + size);
-            following = offset.getLong();
+            segment.log().readInto(offset, batch.endPosition());
+            followingOffset = offset.getLong();
         }
-        boolean isUnconfirmed = following <= nextOffset && position + size == segment.size() && nextOffset >= flushedTo;
+        boolean isUnconfirmed =
+                followingOffset <= nextOffset && batch.endPosition() == segment.size() && nextOffset >= flushedTo;
         boolean seemsFlipped = !hasGaps
-                && batch.magic() >= RecordBatch.MAGIC_VALUE_V2
+                && batch.hasCurrentFormat()
                 && Long.bitCount(stored ^ nextOffset) == 1
                 && stored - nextOffset >= UNLIKELY_GAP;
-        if (following == nextOffset + batch.nextOffset() - stored || (isUnconfirmed && seemsFlipped)) {
+        if (followingOffset == nextOffset + batch.nextOffset() - stored || (isUnconfirmed && seemsFlipped)) {
             throw new CorruptRecordException("Offset " + stored + " stands in the place of offset " + nextOffset);
         }
         hasGaps = true;
     }
 
-    /** Checks the offset and the leader epoch, which the checksum does not cover. */
-    private void requireContinuation(RecordBatch batch) {
-        long first = batch.magic() < RecordBatch.MAGIC_VALUE_V2 ? batch.lastOffset() : batch.baseOffset();
-        if (first < nextOffset && (position > 0 || batch.magic() >= RecordBatch.MAGIC_VALUE_V2)) {
-            throw new CorruptRecordException("Offset " + first + " follows offset " + (nextOffset - 1));
-        }
-        // If the disk has lost a truncation, the removed batches return from the start of a sector on. Elsewhere, and
-        // among flushed records, a lower epoch is legal, as after ZooKeeper was restored from a backup.
-        int epoch = batch.partitionLeaderEpoch();
-        boolean mayHaveReturned = first >= flushedTo && Math.floorMod(-position, SECTOR_BYTES) < Records.MAGIC_OFFSET;
+    /**
+     * Rejects a batch that has returned because the disk has lost a truncation. Such batches begin with a sector, and
+     * have a lower leader epoch. Elsewhere, and among flushed records, that is legal, as after ZooKeeper was restored.
+     */
+    private void requireNoReturn(BatchHeader batch) {
+        int epoch = batch.leaderEpoch();
+        boolean mayHaveReturned =
+                batch.firstOffset() >= flushedTo && Math.floorMod(-position, SECTOR_BYTES) < Records.MAGIC_OFFSET;
         if (mayHaveReturned && epoch >= 0 && epoch < previousEpoch) {
             throw new CorruptRecordException("Leader epoch " + epoch + " follows leader epoch " + previousEpoch);
         }
         previousEpoch = epoch;
     }
 
-    /** The iterator's own check overflows if a damaged length is close to {@link Integer#MAX_VALUE}. */
-    private static boolean hasWholeBatch(ByteBuffer bytes, int index) {
-        int room = bytes.limit() - index - Records.LOG_OVERHEAD;
-        return room > 0 && bytes.getInt(index + Records.SIZE_OFFSET) <= room;
-    }
-
-    private void replay(RecordBatch batch) throws IOException {
-        position += batch.sizeInBytes();
+    private void replay(SegmentWalk.Sound sound, IndexBuilder indexes) throws IOException {
+        BatchHeader batch = sound.header();
+        requireNoReturn(batch);
+        if (batch.firstOffset() > nextOffset) {
+            requireUnmoved(batch);
+        }
+        if (batch.lastOffset() - segment.baseOffset() > Integer.MAX_VALUE) {
+            throw new LogSegmentOffsetOverflowException(segment, batch.lastOffset());
+        }
+        indexes.add(batch);
+        position = batch.endPosition();
         nextOffset = batch.nextOffset();
-        if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
+        if (!batch.hasCurrentFormat()) {
             return;
         }
         // The epochs of flushed records are in the checkpoint, which a batch's unverified field must not overrule.
-        if (batch.partitionLeaderEpoch() > latestEpoch
+        if (batch.leaderEpoch() > latestEpoch
                 && nextOffset > flushedTo
-                && !EpochCheck.seemsFlipped(batch.partitionLeaderEpoch(), latestEpoch)) {
-            latestEpoch = batch.partitionLeaderEpoch();
-            epochs.assign(latestEpoch, batch.baseOffset());
+                && !EpochCheck.seemsFlipped(batch.leaderEpoch(), latestEpoch)) {
+            latestEpoch = batch.leaderEpoch();
+            epochs.assign(latestEpoch, batch.firstOffset());
         }
-        transactions.add(batch);
-    }
-
-    private void index(RecordBatch batch, IndexWriter offsets, IndexWriter times) throws IOException {
-        long offset = batch.lastOffset();
-        if (offset < segment.baseOffset() || offset - segment.baseOffset() > Integer.MAX_VALUE) {
-            throw new LogSegmentOffsetOverflowException(segment, offset);
-        }
-        if (batch.maxTimestamp() > maxTimestamp) {
-            maxTimestamp = batch.maxTimestamp();
-            offsetOfMaxTimestamp = offset;
-        }
-        if (position - indexedPosition > indexInterval) {
-            offsets.appendPosition(relative(offset), position);
-            indexedPosition = position;
-            indexMaxTimestamp(times);
-        }
-    }
-
-    private void indexMaxTimestamp(IndexWriter times) throws IOException {
-        if (maxTimestamp > indexedTimestamp) {
-            times.appendTimestamp(maxTimestamp, relative(offsetOfMaxTimestamp));
-            indexedTimestamp = maxTimestamp;
-        }
-    }
-
-    private int relative(long offset) {
-        return Math.toIntExact(offset - segment.baseOffset());
+        transactions.add(sound.batch());
     }
 }

@@ -302,7 +302,7 @@ class LogRecoveryTest {
     }
 
     @Test
-    void aSegmentEndsWhereItsOffsetsGoBack() throws IOException {
+    void anUnflushedSegmentEndsBeforeTwoBatchesThatOverlap() throws IOException {
         kill();
         for (long offset : new long[] {0, 5, 3}) {
             MemoryRecords records = MemoryRecords.withRecords(offset, Compression.NONE, EPOCH, record("k", "v"));
@@ -313,9 +313,9 @@ class LogRecoveryTest {
 
         log = fixture.open(config("index.interval.bytes", "1"), KILLED);
 
-        assertThat(log.logEndOffset()).isEqualTo(6);
+        assertThat(log.logEndOffset()).isOne();
         append(log, "1");
-        assertThat(values(log, 0)).containsExactly("v", "v", "1");
+        assertThat(values(log, 0)).containsExactly("v", "1");
     }
 
     @Test

@@ -106,6 +106,7 @@ class SegmentRecoveryTest {
                             new RecoveredTransactions.Derived(segment, producers),
                             epochs,
                             0,
+                            Optional.empty(),
                             0)
                     .runRepeatably();
 

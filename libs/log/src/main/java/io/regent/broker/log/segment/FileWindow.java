@@ -2,7 +2,6 @@ package io.regent.broker.log.segment;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.zip.Checksum;
 
 /**
@@ -16,13 +15,20 @@ final class FileWindow {
 
     private final SegmentWalk.Source file;
     private final int endPosition;
-    private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private ByteBuffer buffer;
     private int start;
     private long bytesRead;
 
     FileWindow(SegmentWalk.Source file, int endPosition) {
+        this(file, endPosition, ByteBuffer.allocate(0));
+    }
+
+    /** Creates a window that begins with the size of a buffer, which it uses unless a batch is larger. */
+    FileWindow(SegmentWalk.Source file, int endPosition, ByteBuffer buffer) {
         this.file = file;
         this.endPosition = endPosition;
+        this.buffer = buffer.limit(0);
+        this.bytesRead = buffer.capacity();
     }
 
     /** Returns a range of the file, which is valid until the next call. */
@@ -52,8 +58,7 @@ final class FileWindow {
         int from = position;
         while (from < end) {
             int length = Math.min(USUAL_BYTES, end - from);
-            int index = load(from, length);
-            checksum.update(buffer.array(), index, length);
+            checksum.update(slice(from, length));
             from += length;
         }
         return checksum.getValue();
@@ -61,7 +66,7 @@ final class FileWindow {
 
     private void fill(int position, int length) throws IOException {
         // A search that skips large batches needs only their headers.
-        int usual = position > start + buffer.limit()
+        int usual = buffer.limit() > 0 && position > start + buffer.limit()
                 ? FIRST_BYTES
                 : Math.clamp(Long.highestOneBit(bytesRead), FIRST_BYTES, USUAL_BYTES);
         int size = Math.min(Math.max(length, usual), endPosition - position);
@@ -75,10 +80,9 @@ final class FileWindow {
         while (read >= 0 && buffer.position() < Math.min(length, size)) {
             read = file.read(buffer, (long) position + buffer.position());
         }
-        if (read >= 0) {
-            buffer.limit(buffer.position());
-        } else {
-            Arrays.fill(buffer.array(), buffer.position(), size, (byte) 0);
+        if (read < 0) {
+            buffer.put(new byte[buffer.remaining()]);
         }
+        buffer.flip();
     }
 }

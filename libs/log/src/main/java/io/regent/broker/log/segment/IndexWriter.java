@@ -25,10 +25,6 @@ public final class IndexWriter implements Closeable {
     private final FileChannel channel;
     private final DataOutputStream entries;
 
-    public IndexWriter(File file) throws IOException {
-        this(file, 0);
-    }
-
     /** @param keptBytes the length of the entries that stay at the start of the file */
     public IndexWriter(File file, int keptBytes) throws IOException {
         this.keptBytes = keptBytes;
@@ -69,14 +65,9 @@ public final class IndexWriter implements Closeable {
         }
     }
 
-    public void appendPosition(int relativeOffset, int position) throws IOException {
-        entries.writeInt(relativeOffset);
-        entries.writeInt(position);
-    }
-
-    public void appendTimestamp(long timestamp, int relativeOffset) throws IOException {
-        entries.writeLong(timestamp);
-        entries.writeInt(relativeOffset);
+    /** Returns the stream for the entries; see {@link IndexBuilder}. */
+    public DataOutputStream entries() {
+        return entries;
     }
 
     /** Ends the file after the last entry, because whoever maps an index takes all of the file for entries. */

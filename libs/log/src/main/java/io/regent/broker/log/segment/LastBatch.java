@@ -3,10 +3,10 @@ package io.regent.broker.log.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
-import org.apache.kafka.common.utils.Crc32C;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 /**
@@ -31,37 +31,18 @@ public record LastBatch(int start, int end, long nextOffset, int headerChecksum)
         if (from < 0 || from >= end || end > segment.size()) {
             return Optional.empty();
         }
-        ByteBuffer chunk =
-                ByteBuffer.allocate(Math.min(CHUNK_BYTES, end - from)).limit(0);
-        int position = from;
-        while (true) {
-            if (chunk.remaining() < Math.min(HEADER_BYTES, end - position)) {
-                segment.log().readInto(chunk.clear().limit(Math.min(chunk.capacity(), end - position)), position);
-            }
-            int size = sizeOfNext(chunk);
-            if (size <= 0 || size > end - position) {
-                return Optional.empty();
-            }
-            if (size == end - position) {
-                int checksum = (int) Crc32C.compute(chunk, 0, Math.min(HEADER_BYTES, size));
-                long lastOffset = lastOffset(chunk, chunk.position());
-                return Optional.of(new LastBatch(position, end, lastOffset + 1, checksum));
-            }
-            position += size;
-            chunk.position(chunk.position() + Math.min(size, chunk.remaining()));
+        FileWindow file = new FileWindow(
+                segment.log().channel()::read, end, ByteBuffer.allocate(Math.min(CHUNK_BYTES, end - from)));
+        Optional<BatchHeader> batch = BatchHeader.at(file, from, end);
+        while (batch.isPresent() && batch.get().endPosition() < end) {
+            batch = BatchHeader.at(file, batch.get().endPosition(), end);
         }
-    }
-
-    /** Returns the size of the batch at the buffer's position, or 0 if no whole header is there. */
-    private static int sizeOfNext(ByteBuffer chunk) {
-        if (chunk.remaining() < Records.HEADER_SIZE_UP_TO_MAGIC) {
-            return 0;
+        if (batch.isEmpty()) {
+            return Optional.empty();
         }
-        int size = Records.LOG_OVERHEAD + chunk.getInt(chunk.position() + Records.SIZE_OFFSET);
-        byte magic = chunk.get(chunk.position() + Records.MAGIC_OFFSET);
-        int smallest = magic == RecordBatch.MAGIC_VALUE_V2 ? HEADER_BYTES : Records.HEADER_SIZE_UP_TO_MAGIC;
-        boolean isKnown = magic >= 0 && magic <= RecordBatch.MAGIC_VALUE_V2;
-        return isKnown && size >= smallest && chunk.remaining() >= Math.min(HEADER_BYTES, size) ? size : 0;
+        int start = batch.get().position();
+        long checksum = file.checksum(new CRC32C(), start, Math.min(end, start + HEADER_BYTES));
+        return Optional.of(new LastBatch(start, end, batch.get().nextOffset(), (int) checksum));
     }
 
     /** Before format 2, a batch begins with its last offset. */

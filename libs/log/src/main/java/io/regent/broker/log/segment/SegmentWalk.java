@@ -10,7 +10,8 @@ import org.apache.kafka.common.record.MutableRecordBatch;
 import org.apache.kafka.common.record.Records;
 
 /**
- * Divides a segment into sound batches and damaged ranges, in the order of the file. Used by one thread.
+ * Divides a segment into sound batches and damaged ranges, in the order of the file. It is the one rule of what a valid
+ * batch is, for recovery, reads, the scan and {@code regent dump}. Used by one thread.
  *
  * <p>A batch is sound if its checksum is right, and its offsets lie between those of its neighbours. Behind damage, the
  * walk continues where the damaged batch says that it ends, or else at the first position that has a sound batch which
@@ -57,6 +58,7 @@ public final class SegmentWalk {
     private final Extent extent;
     private int position;
     private long nextOffset;
+    private boolean searchesBehindDamage = true;
 
     public SegmentWalk(Source source, Extent extent) {
         this(source, extent, 0, extent.baseOffset());
@@ -72,6 +74,18 @@ public final class SegmentWalk {
         this.extent = extent;
         this.position = position;
         this.nextOffset = nextOffset;
+    }
+
+    /**
+     * Creates a walk for a caller that stops at the first damaged range, whose end it does not search for.
+     *
+     * @param buffer serves for reading until the walk is over
+     */
+    public static SegmentWalk toFirstDamage(
+            Source source, Extent extent, int position, long nextOffset, ByteBuffer buffer) {
+        SegmentWalk walk = new SegmentWalk(new FileWindow(source, extent.size(), buffer), extent, position, nextOffset);
+        walk.searchesBehindDamage = false;
+        return walk;
     }
 
     public int position() {
@@ -95,7 +109,7 @@ public final class SegmentWalk {
         BatchHeader batch = header.get();
         if (batch.size() <= READ_ONCE_BYTES) {
             // The checksum would move the window past the batch's start.
-            var unused = file.slice(position, batch.size());
+            int unused = file.load(position, batch.size());
         }
         if (!hasRightChecksum(batch)) {
             return skipTo(behindUnverified(batch), "has a wrong checksum");
@@ -111,6 +125,15 @@ public final class SegmentWalk {
         position = batch.endPosition();
         nextOffset = batch.nextOffset();
         return new Sound(batch, file.slice(batch.position(), batch.size()));
+    }
+
+    /** Returns the next batch if it is sound by itself, whatever follows it. The walk does not advance. */
+    public Optional<Sound> peek() throws IOException {
+        Optional<BatchHeader> header = headerAt(position).filter(batch -> liesFrom(nextOffset, batch));
+        return header.isPresent() && hasRightChecksum(header.get())
+                ? Optional.of(new Sound(
+                        header.get(), file.slice(position, header.get().size())))
+                : Optional.empty();
     }
 
     private static String wrongOffset(BatchHeader batch) {
@@ -162,7 +185,9 @@ public final class SegmentWalk {
      * A record's value may hold a whole batch. The fields that follow a value are no header, which tells them apart.
      */
     private Optional<BatchHeader> searchFrom(int from) throws IOException {
-        for (int candidate = from; candidate < extent.size(); candidate = nextCandidate(candidate)) {
+        for (int candidate = from;
+                searchesBehindDamage && candidate < extent.size();
+                candidate = nextCandidate(candidate)) {
             Optional<BatchHeader> batch = headerAt(candidate);
             if (batch.isPresent() && mayFollowDamage(batch.get()) && isFollowed(batch.get())) {
                 return batch;

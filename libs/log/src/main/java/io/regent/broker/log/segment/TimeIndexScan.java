@@ -1,64 +1,65 @@
 package io.regent.broker.log.segment;
 
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.List;
-import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.TimeIndex;
 import org.apache.kafka.storage.internals.log.TimestampOffset;
 
 /** Reads the batches of a segment, and works out the time index that they should have. Used by one thread. */
 public final class TimeIndexScan {
-    private static final int CHUNK_BYTES = 256 * 1024;
-
     /** The entries are kept in memory, so there is at most one for each page of records. */
     private static final int MIN_INTERVAL_BYTES = 4096;
 
     private final LogSegment segment;
-    private final int intervalBytes;
-    private final List<TimestampOffset> entries = new ArrayList<>();
-    private TimestampOffset largest = TimestampOffset.UNKNOWN;
+    private final ByteArrayOutputStream entries = new ByteArrayOutputStream();
+    private final IndexBuilder indexes;
     private int position;
-    private int indexedPosition;
+    private long nextOffset;
     private int matchingEntries;
 
     public TimeIndexScan(LogSegment segment, int position, int intervalBytes) {
         this.segment = segment;
         this.position = position;
-        this.indexedPosition = position;
-        this.intervalBytes = Math.max(intervalBytes, MIN_INTERVAL_BYTES);
+        this.nextOffset = segment.baseOffset();
+        this.indexes = new IndexBuilder(
+                nextOffset,
+                Math.max(intervalBytes, MIN_INTERVAL_BYTES),
+                new DataOutputStream(OutputStream.nullOutputStream()),
+                new DataOutputStream(entries));
     }
 
-    /** Continues up to a position at which a batch ends. */
+    /**
+     * Continues up to a position at which a batch ends.
+     *
+     * @throws CorruptRecordException at the first damaged batch
+     */
     public void readTo(int end) throws IOException {
-        SegmentChunks chunks = new SegmentChunks(Math.min(end - position, CHUNK_BYTES));
-        while (position < end) {
-            for (RecordBatch batch : chunks.read(segment.log(), position).batches()) {
-                if (position < end) {
-                    add(batch);
-                }
+        var extent = new SegmentWalk.Extent(segment.baseOffset(), segment.baseOffset() + Integer.MAX_VALUE + 1L, end);
+        SegmentWalk walk = SegmentWalk.toFirstDamage(
+                segment.log().channel()::read, extent, position, nextOffset, ByteBuffer.allocate(0));
+        while (walk.hasNext()) {
+            if (!(walk.next() instanceof SegmentWalk.Sound sound)) {
+                throw new CorruptRecordException("The batch at position " + position + " is damaged");
             }
+            long before = largestTimestamp();
+            indexes.add(sound.header());
+            if (largestTimestamp() > before) {
+                compareNextEntry(indexes.largest());
+            }
+            position = walk.position();
+            nextOffset = walk.nextOffset();
         }
-    }
-
-    private void add(RecordBatch batch) throws IOException {
-        batch.ensureValid();
-        if (batch.maxTimestamp() > largest.timestamp) {
-            largest = new TimestampOffset(batch.maxTimestamp(), batch.lastOffset());
-            compareNextEntry();
-        }
-        if (position - indexedPosition > intervalBytes) {
-            indexLargest();
-            indexedPosition = position;
-        }
-        position += batch.sizeInBytes();
     }
 
     /** An entry with too low an offset only makes a lookup begin earlier, so it counts as matching. */
-    private void compareNextEntry() throws IOException {
+    private void compareNextEntry(TimestampOffset largest) throws IOException {
         TimeIndex index = segment.timeIndex();
         if (matchingEntries < index.entries()) {
             TimestampOffset entry = index.entry(matchingEntries);
@@ -70,14 +71,8 @@ public final class TimeIndexScan {
         }
     }
 
-    private void indexLargest() {
-        if (largest.timestamp > (entries.isEmpty() ? RecordBatch.NO_TIMESTAMP : entries.getLast().timestamp)) {
-            entries.add(largest);
-        }
-    }
-
     public long largestTimestamp() {
-        return largest.timestamp;
+        return indexes.largest().timestamp;
     }
 
     /** How many leading entries of the present index the batches have confirmed. */
@@ -87,13 +82,11 @@ public final class TimeIndexScan {
 
     /** Writes the index as a new file, because readers may still have the old file mapped. */
     public void writeIndex() throws IOException {
-        indexLargest();
+        indexes.indexLargest();
         File file = segment.timeIndexFile();
         Files.deleteIfExists(file.toPath());
-        try (IndexWriter writer = new IndexWriter(file)) {
-            for (TimestampOffset entry : entries) {
-                writer.appendTimestamp(entry.timestamp, Math.toIntExact(entry.offset - segment.baseOffset()));
-            }
+        try (IndexWriter writer = new IndexWriter(file, 0)) {
+            entries.writeTo(writer.entries());
         }
     }
 }

@@ -9,6 +9,7 @@ import io.regent.broker.log.verify.TransactionTracker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.TransactionIndex;
 
@@ -22,7 +23,6 @@ final class IndexRebuild {
     private static final int CATCH_UP_ROUNDS = 3;
 
     private final PartitionLog log;
-    private final SegmentStore store;
     private final InspectedSegment old;
     private final ReplacementFile offsets;
     private final ReplacementFile times;
@@ -38,9 +38,8 @@ final class IndexRebuild {
      */
     IndexRebuild(PartitionLog log, InspectedSegment old, TransactionTracker tracker, Closer files) throws IOException {
         this.log = log;
-        this.store = log.store();
         this.old = old;
-        store.space().requireRoom();
+        log.space().requireRoom();
         offsets = files.register(new ReplacementFile(old.segment.offsetIndexFile()));
         times = files.register(new ReplacementFile(old.segment.timeIndexFile()));
         aborts = files.register(new ReplacementFile(old.segment.txnIndex().file()));
@@ -58,19 +57,18 @@ final class IndexRebuild {
         for (int round = 0; round < CATCH_UP_ROUNDS; round++) {
             read(appended);
         }
-        synchronized (store.lock()) {
-            old.requireUnchanged();
+        old.lease.commit(() -> {
             read(appended);
-            transactions.skipTo(store.extentOf(old.segment).endOffset());
+            transactions.skipTo(old.lease.extent().endOffset());
             indexes.indexLargest();
             flush();
-            log.maintenance().withdrawResumePoint(old.segment);
-            store.onDisk("replacing indexes", () -> install(withTransactions));
-        }
-        store.flushDirectory();
+            log.maintenance().replaceIndexes(old.segment, () -> install(withTransactions));
+        });
+        Utils.flushDirIfExists(log.dir().toPath());
     }
 
-    private void install(boolean withTransactions) throws IOException {
+    /** Puts the new files in their places, and returns the segment's transaction index from now on. */
+    private TransactionIndex install(boolean withTransactions) throws IOException {
         TransactionIndex former = old.segment.txnIndex();
         // Open the file first, so that a lack of descriptors cannot leave the segment with files that were replaced.
         TransactionIndex index =
@@ -80,10 +78,7 @@ final class IndexRebuild {
         if (withTransactions) {
             index.renameTo(former.file());
         }
-        store.reopen(old.segment, old.segment.log(), index);
-        if (withTransactions) {
-            store.closeLater(former);
-        }
+        return index;
     }
 
     private void flush() throws IOException {
@@ -93,7 +88,7 @@ final class IndexRebuild {
     }
 
     private void read(SegmentWalk.Source source) throws IOException {
-        SegmentWalk walk = new SegmentWalk(source, store.extentOf(old.segment), position, nextOffset);
+        SegmentWalk walk = new SegmentWalk(source, old.lease.extent(), position, nextOffset);
         while (walk.hasNext()) {
             switch (walk.next()) {
                 case SegmentWalk.Sound sound -> {
@@ -102,7 +97,7 @@ final class IndexRebuild {
                 }
                 case DamagedRange range -> {
                     if (range.endOffset() > Math.max(range.firstOffset(), log.logStartOffset())) {
-                        throw new InspectedSegment.Changed();
+                        throw new SegmentLease.Ended();
                     }
                 }
             }

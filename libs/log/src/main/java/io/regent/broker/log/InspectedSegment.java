@@ -24,35 +24,25 @@ import org.apache.kafka.storage.internals.log.LogSegment;
  * no mapping, because a mapped file that was cut would fail the log directory. Used by one thread.
  */
 final class InspectedSegment implements SegmentWalk.Source {
-    /** The log has changed so that what was read means nothing. */
-    static final class Changed extends IOException {
-        Changed() {
-            super("it was truncated, compacted or repaired meanwhile");
-        }
-    }
-
+    final SegmentLease lease;
     final LogSegment segment;
-    final SegmentWalk.Extent extent;
-    final SegmentIndexes indexes;
-    final boolean isActive;
+
+    // These are set once, at one moment under the log's lock.
+    SegmentWalk.Extent extent;
+    SegmentIndexes indexes;
+    boolean isActive;
 
     /** What is wrong with the indexes' files, whatever their entries are. */
     final Map<Path, String> fileFaults = new LinkedHashMap<>();
 
-    private final SegmentStore store;
-    private final long changes;
     private final SegmentWalk.Source file;
     private final IntConsumer throttle;
 
-    /**
-     * @param changes the value of {@link SegmentStore#changes} that must last
-     * @param files closes what is opened here
-     */
-    InspectedSegment(SegmentStore store, LogSegment segment, long changes, LogInspection.Reading reading, Closer files)
+    /** @param files closes what is opened here */
+    InspectedSegment(PartitionLog log, SegmentLease lease, LogInspection.Reading reading, Closer files)
             throws IOException {
-        this.store = store;
-        this.segment = segment;
-        this.changes = changes;
+        this.lease = lease;
+        this.segment = lease.segment();
         this.throttle = reading.throttle();
         // Have the kernel find the files first, so that appends do not wait for the disk.
         for (File index : List.of(
@@ -61,28 +51,28 @@ final class InspectedSegment implements SegmentWalk.Source {
                 segment.txnIndex().file())) {
             boolean unused = index.exists();
         }
-        synchronized (store.lock()) {
-            requireUnchanged();
-            Path path = segment.log().file().toPath();
-            SegmentWalk.Source usual = segment.log().channel()::read;
-            file = TolerantSource.thorough(reading.isDirect() ? DirectSource.open(path, usual, files) : usual);
-            extent = store.extentOf(segment);
-            isActive = segment.equals(store.active());
+        Path path = segment.log().file().toPath();
+        SegmentWalk.Source usual = segment.log().channel()::read;
+        file = TolerantSource.thorough(reading.isDirect() ? DirectSource.open(path, usual, files) : usual);
+        lease.commit(() -> {
+            extent = lease.extent();
+            isActive = lease.isActive();
             indexes = SegmentIndexes.open(path, segment.baseOffset(), files);
-            compareWithMapping(indexes.offsets());
-            compareWithMapping(indexes.times());
-        }
+            boolean hasRoom = isActive && log.store().indexesHaveRoom();
+            compareWithMapping(indexes.offsets(), hasRoom);
+            compareWithMapping(indexes.times(), hasRoom);
+        });
     }
 
-    private void compareWithMapping(IndexFile index) {
+    /** @param hasRoom whether the file must be as long as its mapping, and not only as its entries */
+    private void compareWithMapping(IndexFile index, boolean hasRoom) {
         Optional<AbstractIndex> mapped =
                 MappingSegment.mapped(segment, index.file().toFile());
         if (!index.exists()) {
             fileFaults.put(index.file(), "It is missing.");
         } else if (mapped.isPresent()) {
             int used = mapped.get().sizeInBytes();
-            if (index.bytes()
-                    < (isActive && store.indexesHaveRoom() ? mapped.get().length() : used)) {
+            if (index.bytes() < (hasRoom ? mapped.get().length() : used)) {
                 fileFaults.put(index.file(), "It has lost its end.");
             }
             if (isActive) {
@@ -91,25 +81,19 @@ final class InspectedSegment implements SegmentWalk.Source {
         }
     }
 
-    /** Reads the records. The throttle never delays a holder of the log's lock. */
+    /** Reads the records. It waits for the throttle, so it must not be called in a commit. */
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
         int bytes = file.read(target, position);
-        if (bytes > 0 && !Thread.holdsLock(store.lock())) {
+        if (bytes > 0) {
             throttle.accept(bytes);
         }
-        requireUnchanged();
+        lease.requireUnchanged();
         return bytes;
     }
 
     @Override
     public Optional<SegmentWalk.Unreadable> unreadableIn(int position, int endPosition) {
         return file.unreadableIn(position, endPosition);
-    }
-
-    void requireUnchanged() throws Changed {
-        if (!store.isReadable() || !store.isUnchangedSince(changes) || !store.holds(segment)) {
-            throw new Changed();
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.disk.DiskWork;
 import io.regent.broker.log.disk.FileShortage;
 import io.regent.broker.log.disk.FreeSpace;
 import io.regent.broker.log.segment.BatchHeader;
@@ -24,6 +25,7 @@ import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
+import org.apache.kafka.storage.internals.log.TransactionIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +99,15 @@ public final class LogMaintenance {
             watermarks.limitToEnd();
             flusher.execute(this::flushRolled);
             return fresh;
+        }
+    }
+
+    /** Rolls the segment with this base offset if it is still the active one. */
+    public void rollIfActive(long baseOffset) {
+        synchronized (lock) {
+            if (store.active().baseOffset() == baseOffset) {
+                store.onDisk("rolling a segment", () -> roll(OptionalLong.empty()));
+            }
         }
     }
 
@@ -426,9 +437,15 @@ public final class LogMaintenance {
         }
     }
 
-    /** Keeps recovery from resuming in a segment whose indexes are about to change. */
-    void withdrawResumePoint(LogSegment segment) throws IOException {
+    /**
+     * Replaces the index files of a segment. It must be called in a {@linkplain SegmentLease#commit commit}.
+     *
+     * @param install renames the files, and returns the old transaction index or a new one
+     */
+    public void replaceIndexes(LogSegment segment, DiskWork<TransactionIndex> install) throws IOException {
+        // Recovery must not resume in a segment whose indexes have changed.
         resumePoints.withdrawAbove(segment.baseOffset() - 1);
+        store.onDisk("replacing indexes", () -> store.reopen(segment, install.run()));
     }
 
     /** See {@link ResumePoints#unflushedBytes}. */

@@ -32,7 +32,9 @@ public final class PreviousCopy {
         Path unfinished = kept.resolveSibling(NAME + ".tmp");
         try {
             Utils.delete(unfinished.toFile());
-            link(log.store(), Files.createDirectory(unfinished));
+            Files.createDirectory(unfinished);
+            // The lock keeps the cleaner from replacing segments meanwhile.
+            log.lease(Long.MAX_VALUE).commit(() -> link(log, unfinished));
             Utils.flushDir(unfinished);
             Utils.atomicMoveWithFallback(unfinished, kept);
             LOG.info("Keeping the segments of {} in {} until its new copy is complete", log.topicPartition(), kept);
@@ -42,19 +44,17 @@ public final class PreviousCopy {
         }
     }
 
-    private static void link(SegmentStore store, Path target) throws IOException {
-        synchronized (store.lock()) {
-            for (LogSegment segment : store.segments().values()) {
-                for (File file : List.of(
-                        segment.log().file(),
-                        segment.offsetIndexFile(),
-                        segment.timeIndexFile(),
-                        segment.txnIndex().file())) {
-                    // Without an empty stand-in, a start finds that segment missing again, and keeps the later ones.
-                    if (file.exists()
-                            && (segment.size() > 0 || !file.equals(segment.log().file()))) {
-                        Files.createLink(target.resolve(file.getName()), file.toPath());
-                    }
+    private static void link(PartitionLog log, Path target) throws IOException {
+        for (LogSegment segment : log.store().segments().values()) {
+            for (File file : List.of(
+                    segment.log().file(),
+                    segment.offsetIndexFile(),
+                    segment.timeIndexFile(),
+                    segment.txnIndex().file())) {
+                // Without an empty stand-in, a start finds that segment missing again, and keeps the later ones.
+                if (file.exists()
+                        && (segment.size() > 0 || !file.equals(segment.log().file()))) {
+                    Files.createLink(target.resolve(file.getName()), file.toPath());
                 }
             }
         }

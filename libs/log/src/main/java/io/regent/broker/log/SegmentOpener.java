@@ -52,14 +52,14 @@ final class SegmentOpener {
      * these files can be rewritten. The given segment must be neither changed nor closed afterwards.
      */
     static LogSegment withUnmappedIndexes(LogSegment segment, LogConfig config, Time time) {
-        return withUnmappedIndexes(segment, segment.log(), segment.txnIndex(), config, time);
+        return withUnmappedIndexes(segment, segment.txnIndex(), config, time);
     }
 
-    /** The same for a segment whose records or transaction index have been opened anew. */
+    /** The same for a segment whose transaction index has been opened anew. */
     static LogSegment withUnmappedIndexes(
-            LogSegment segment, FileRecords records, TransactionIndex transactions, LogConfig config, Time time) {
+            LogSegment segment, TransactionIndex transactions, LogConfig config, Time time) {
         return open(
-                records,
+                segment.log(),
                 segment.baseOffset(),
                 segment.offsetIndexFile(),
                 segment.timeIndexFile(),

@@ -311,6 +311,7 @@ public final class Partition {
         PartitionLog own = log.orElseThrow();
         if (role.leaderEpoch() < leaderEpoch) {
             throw own.store()
+                    .status()
                     .violation("the leader epoch would fall from " + leaderEpoch + " to " + role.leaderEpoch());
         }
         return own;
@@ -584,7 +585,7 @@ public final class Partition {
         // A nested call would deadlock under the read lock, or make the change counter even under the write lock.
         if (lock.getReadHoldCount() + lock.getWriteHoldCount() > 0) {
             String what = "a change of " + topicPartition + " would begin under the partition's lock";
-            throw log.<RuntimeException>map(own -> own.store().violation(what))
+            throw log.<RuntimeException>map(own -> own.store().status().violation(what))
                     .orElseGet(() -> Invariant.violated(what));
         }
         return under(lock.writeLock(), () -> {

@@ -89,7 +89,7 @@ public record WriteObstacles(
     /** Reports replicas that a violated invariant took offline, even after a failover, since they need an operator. */
     private Stream<HealthFinding> violations() {
         long count = logs.allLogs().stream()
-                .filter(log -> log.store().hasViolation())
+                .filter(log -> log.store().status().hasViolation())
                 .count();
         return count == 0 ? Stream.empty() : Stream.of(VIOLATED.of(brokerId, count));
     }

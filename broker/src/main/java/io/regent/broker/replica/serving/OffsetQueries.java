@@ -121,7 +121,7 @@ public record OffsetQueries(PartitionRegistry partitions) {
                 .log(topicPartition)
                 .map(log -> {
                     long committed = log.highWatermark();
-                    long flushed = log.store().recoveryPoint();
+                    long flushed = log.store().flushes().recoveryPoint();
                     if (flushed < Math.min(wanted, committed)) {
                         log.flushLater();
                     }

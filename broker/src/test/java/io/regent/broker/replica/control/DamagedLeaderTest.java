@@ -36,7 +36,10 @@ class DamagedLeaderTest {
         range = new DamagedRange(
                 DamagedRange.Kind.RECORDS, 0, 0, TestRecords.batch("a").sizeInBytes(), 0, 1, "is damaged");
         log.damage()
-                .note(log.store().segments().get(0).orElseThrow(), log.store().changes(), range);
+                .note(
+                        log.store().segments().get(0).orElseThrow(),
+                        log.store().changes().count(),
+                        range);
     }
 
     @Test

@@ -49,7 +49,10 @@ class FetchAtDamageTest {
 
     private void note(DamagedRange range) {
         log.damage()
-                .note(log.store().segments().get(0).orElseThrow(), log.store().changes(), range);
+                .note(
+                        log.store().segments().get(0).orElseThrow(),
+                        log.store().changes().count(),
+                        range);
     }
 
     private CompletableFuture<FetchPartitionData> fetch(int replicaId, long maxWaitMs) {

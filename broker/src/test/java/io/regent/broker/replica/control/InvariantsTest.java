@@ -113,6 +113,6 @@ class InvariantsTest {
         new FollowerLog(partition, broker.logs, 6, Long.MAX_VALUE).truncateTo(0);
 
         assertThat(log.highWatermark()).isZero();
-        assertThat(log.store().hasViolation()).isFalse();
+        assertThat(log.store().status().hasViolation()).isFalse();
     }
 }

@@ -302,7 +302,10 @@ class PartitionReplicationTest {
         var range = new DamagedRange(DamagedRange.Kind.EPOCH, 0, 0, (int) log.sizeInBytes(), 0, 1, "is damaged");
 
         log.damage()
-                .note(log.store().segments().get(0).orElseThrow(), log.store().changes(), range);
+                .note(
+                        log.store().segments().get(0).orElseThrow(),
+                        log.store().changes().count(),
+                        range);
         assertThat(reportsDamage(followed, session)).isTrue();
 
         log.damage().forget(range);

@@ -147,7 +147,7 @@ final class Replica implements AutoCloseable {
     boolean isOnline() {
         return logs.manager
                 .getLog(PARTITION)
-                .filter(log -> log.store().isReadable())
+                .filter(log -> log.store().status().isReadable())
                 .isPresent();
     }
 

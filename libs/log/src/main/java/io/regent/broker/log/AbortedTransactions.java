@@ -42,7 +42,7 @@ final class AbortedTransactions {
             }
         }
         // A closed index looks empty.
-        store.requireOpen();
+        store.status().requireOpen();
         return Optional.of(found);
     }
 

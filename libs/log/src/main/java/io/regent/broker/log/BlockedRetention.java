@@ -43,7 +43,7 @@ final class BlockedRetention {
     void check(long nowMs) throws IOException {
         Optional<Block> before = block;
         synchronized (store.lock()) {
-            store.requireOpen();
+            store.status().requireOpen();
             block = find(nowMs);
         }
         if (!block.equals(before)) {

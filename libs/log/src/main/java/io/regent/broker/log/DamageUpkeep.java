@@ -34,11 +34,11 @@ final class DamageUpkeep {
     }
 
     synchronized void run() {
-        if (!store.isReadable()) {
+        if (!store.status().isReadable()) {
             return;
         }
         try {
-            store.onDisk("handling damage", this::adaptLog);
+            store.status().onDisk("handling damage", this::adaptLog);
         } catch (KafkaStorageException e) {
             LOG.warn("Cannot record the damage of {}: {}", store.topicPartition(), e.getMessage());
         }
@@ -48,7 +48,7 @@ final class DamageUpkeep {
     private void adaptLog() throws IOException {
         DamageNotes notes;
         synchronized (store.lock()) {
-            store.requireOpen();
+            store.status().requireOpen();
             if (!damage.lostIn(store.active()).isEmpty()) {
                 // Recovery trusts a rolled segment, and would have to read across the damage in an active one.
                 maintenance.roll(OptionalLong.empty());

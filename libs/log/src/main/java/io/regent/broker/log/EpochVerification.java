@@ -44,8 +44,8 @@ final class EpochVerification {
     /** @param isLost whether the checkpoint had no entries, so that even a single batch decides */
     void run(boolean isLost) {
         Blocking.begins();
-        for (int attempt = 0; attempt < MAX_ATTEMPTS && store.isReadable(); attempt++) {
-            if (store.onDisk("verifying leader epochs", () -> tryRun(isLost))) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && store.status().isReadable(); attempt++) {
+            if (store.status().onDisk("verifying leader epochs", () -> tryRun(isLost))) {
                 unverifiedBelow = 0;
                 return;
             }
@@ -56,7 +56,7 @@ final class EpochVerification {
         long changes;
         RecordedEpochs records;
         synchronized (store.lock()) {
-            changes = store.changes();
+            changes = store.changes().count();
             records = new RecordedEpochs(store, logStartOffset.getAsLong(), store.endOffset(), epochs.epochEntries());
         }
         try {
@@ -77,8 +77,8 @@ final class EpochVerification {
     }
 
     private boolean isCurrent(RecordedEpochs records, long changes) {
-        return store.isReadable()
-                && store.isUnchangedSince(changes)
+        return store.status().isReadable()
+                && store.changes().isUnchangedSince(changes)
                 && records.startOffset() == logStartOffset.getAsLong();
     }
 

@@ -10,9 +10,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.slf4j.Logger;
@@ -26,25 +24,17 @@ import org.slf4j.LoggerFactory;
 final class InterruptedSwaps {
     private static final Logger LOG = LoggerFactory.getLogger(InterruptedSwaps.class);
 
-    private final File dir;
-    private final LogConfig config;
-    private final Time time;
+    private final UnopenedLog log;
 
-    InterruptedSwaps(File dir, LogConfig config, Time time) {
-        this.dir = dir;
-        this.config = config;
-        this.time = time;
+    InterruptedSwaps(UnopenedLog log) {
+        this.log = log;
     }
 
-    /** @return the files that the directory has afterwards */
-    LogListing finishOrUndo(LogListing found) throws IOException {
-        for (String name : found.names()) {
-            if (isTemporary(new File(name))) {
-                finish(removeUnfinished(files()));
-                return LogListing.of(dir);
-            }
+    void finishOrUndo() throws IOException {
+        if (log.listing().names().stream().anyMatch(name -> isTemporary(new File(name)))) {
+            finish(removeUnfinished(files()));
+            log.relist();
         }
-        return found;
     }
 
     private static boolean isTemporary(File file) {
@@ -120,8 +110,15 @@ final class InterruptedSwaps {
         for (File swap : swaps) {
             if (isSwappedLog(swap)) {
                 long baseOffset = LogFileUtils.offsetFromFile(swap);
-                LogSegment segment =
-                        LogSegment.open(dir, baseOffset, config, time, false, 0, false, SegmentFiles.SWAP_SUFFIX);
+                LogSegment segment = LogSegment.open(
+                        log.dir,
+                        baseOffset,
+                        log.config,
+                        log.environment.time(),
+                        false,
+                        0,
+                        false,
+                        SegmentFiles.SWAP_SUFFIX);
                 try {
                     from = Math.min(from, baseOffset);
                     to = Math.max(to, Math.max(baseOffset + 1, segment.readNextOffset()));
@@ -131,7 +128,7 @@ final class InterruptedSwaps {
             }
         }
         for (File file : files()) {
-            Optional<Long> offset = SegmentFiles.baseOffset(file);
+            Optional<Long> offset = LogListing.baseOffset(file);
             boolean covered = offset.isPresent() && offset.get() >= from && offset.get() < to;
             if (covered && !file.getName().endsWith(SegmentFiles.SWAP_SUFFIX)) {
                 LOG.info("Deleting {}, which was replaced before the last shutdown", file);
@@ -141,6 +138,6 @@ final class InterruptedSwaps {
     }
 
     private File[] files() throws IOException {
-        return SegmentFiles.list(dir);
+        return LogListing.of(log.dir).endingIn("").stream().filter(File::isFile).toArray(File[]::new);
     }
 }

@@ -119,7 +119,7 @@ final class LogAppender {
             VerificationGuard guard,
             long nowMs)
             throws IOException {
-        store.requireOpen();
+        store.status().requireOpen();
         LogConfig config = store.config();
         CheckedRecords stamped = checked;
         if (usual.isPresent()) {
@@ -218,7 +218,7 @@ final class LogAppender {
      * @throws UnexpectedAppendOffsetException when the records begin below the log end
      */
     LogAppendInfo asFollower(CheckedRecords checked, long nowMs) throws IOException {
-        store.requireOpen();
+        store.status().requireOpen();
         LogAppendInfo info = checked.info();
         // The first offset of a batch before v2 is known only by decompressing it. That offset is needed for an empty
         // log, whose start may be within the batch: a segment must hold no offset below its base offset.
@@ -329,7 +329,7 @@ final class LogAppender {
             maintenance.truncateBeyondEnd();
         } catch (IOException | RuntimeException | Error e) {
             if (FileShortage.isCauseOf(e)) {
-                throw store.interrupted("appending");
+                throw store.status().interrupted("appending");
             }
             e.addSuppressed(failure);
             throw new IOException("An append to " + store.topicPartition() + " failed and cannot be rolled back", e);

@@ -45,6 +45,7 @@ public final class LogMaintenance {
 
     private final Object lock;
     private final SegmentStore store;
+    private final LogStatus status;
     private final LogEpochs epochs;
     private final ProducerStates producers;
     private final Watermarks watermarks;
@@ -73,6 +74,7 @@ public final class LogMaintenance {
             LogEnvironment environment) {
         this.lock = store.lock();
         this.store = store;
+        this.status = store.status();
         this.epochs = epochs;
         this.producers = producers;
         this.watermarks = watermarks;
@@ -106,33 +108,33 @@ public final class LogMaintenance {
     public void rollIfActive(long baseOffset) {
         synchronized (lock) {
             if (store.active().baseOffset() == baseOffset) {
-                store.onDisk("rolling a segment", () -> roll(OptionalLong.empty()));
+                status.onDisk("rolling a segment", () -> roll(OptionalLong.empty()));
             }
         }
     }
 
     /** Returns when all rolled segments are on disk. The lock is not held while the disk writes. */
     public void flushRolled() {
-        List<SegmentStore.Rolled> rolls;
+        List<FlushProgress.Rolled> rolls;
         synchronized (lock) {
-            rolls = store.unflushedRolls();
+            rolls = store.flushes().unflushedRolls();
         }
-        for (SegmentStore.Rolled roll : rolls) {
-            store.onDisk("flushing a rolled segment", () -> flushRoll(roll));
+        for (FlushProgress.Rolled roll : rolls) {
+            status.onDisk("flushing a rolled segment", () -> flushRoll(roll));
         }
     }
 
-    private void flushRoll(SegmentStore.Rolled roll) throws IOException {
+    private void flushRoll(FlushProgress.Rolled roll) throws IOException {
         flushSnapshot(roll.nextBaseOffset());
         // The roll has changed the indexes, so this is necessary even below the recovery point.
-        store.flushUnlessRemoved(roll.segment());
-        store.flushDirectory();
+        store.flushes().flushUnlessRemoved(roll.segment());
+        store.flushes().flushDirectory();
         epochs.flushPending();
         synchronized (lock) {
             // A truncation may have undone the roll meanwhile.
-            if (store.isReadable() && store.unflushedRolls().contains(roll)) {
-                store.removeNotes(roll::equals);
-                store.markFlushed(Math.min(roll.nextBaseOffset(), store.endOffset()));
+            if (status.isReadable() && store.flushes().unflushedRolls().contains(roll)) {
+                store.flushes().removeNotes(roll::equals);
+                store.flushes().markFlushed(Math.min(roll.nextBaseOffset(), store.endOffset()));
             }
         }
     }
@@ -151,17 +153,17 @@ public final class LogMaintenance {
     public long releaseBlocks() {
         return store.segments().values().stream()
                 .filter(each -> each.size() >= FreeSpace.MIN_BYTES && each.size() != releasedAt.getOrDefault(each, 0))
-                .mapToLong(each -> store.onDisk("releasing unused blocks", () -> truncateToOwnLength(each)))
+                .mapToLong(each -> status.onDisk("releasing unused blocks", () -> truncateToOwnLength(each)))
                 .sum();
     }
 
     private long truncateToOwnLength(LogSegment segment) throws IOException {
         if (segment.equals(store.active())) {
             // The truncation would otherwise write the file's pages while appends wait for the lock.
-            store.flushUnlessRemoved(segment);
+            store.flushes().flushUnlessRemoved(segment);
         }
         synchronized (lock) {
-            if (!store.isReadable() || !store.holds(segment)) {
+            if (!status.isReadable() || !store.holds(segment)) {
                 return 0;
             }
             File file = segment.log().file();
@@ -186,18 +188,18 @@ public final class LogMaintenance {
         int truncations;
         long upTo;
         synchronized (lock) {
-            truncations = store.truncations();
+            truncations = store.changes().truncations();
             // The log may have been truncated since the flush was scheduled.
             upTo = Math.min(offset, store.endOffset());
         }
-        if (upTo <= store.recoveryPoint()) {
+        if (upTo <= store.flushes().recoveryPoint()) {
             return;
         }
-        store.onDisk("flushing", () -> store.flush(upTo));
+        status.onDisk("flushing", () -> store.flushes().flush(upTo));
         epochs.flushPending();
         synchronized (lock) {
-            if (store.truncations() == truncations) {
-                store.markFlushed(upTo);
+            if (store.changes().truncations() == truncations) {
+                store.flushes().markFlushed(upTo);
             }
         }
     }
@@ -254,7 +256,7 @@ public final class LogMaintenance {
     boolean raiseLogStart(long offset, LogStartOffsetIncrementReason reason) {
         if (offset <= watermarks.logStartOffset()) {
             // Skip the lock in this case, which follows nearly every fetch of a follower.
-            store.requireOpen();
+            status.requireOpen();
             return false;
         }
         synchronized (lock) {
@@ -262,7 +264,7 @@ public final class LogMaintenance {
                 throw new OffsetOutOfRangeException("The log start offset of " + store.topicPartition()
                         + " cannot move to " + offset + ", beyond the high watermark " + watermarks.highWatermark());
             }
-            store.requireOpen();
+            status.requireOpen();
             if (offset <= watermarks.logStartOffset()) {
                 return false;
             }
@@ -281,10 +283,10 @@ public final class LogMaintenance {
      * @return the number of deleted segments
      */
     int retire(LogRetention retention, TimeIndexChecks times) throws IOException {
-        store.requireOpen();
+        status.requireOpen();
         retention.prepare(store, watermarks, times);
         synchronized (lock) {
-            store.requireOpen();
+            status.requireOpen();
             watermarks.checkOrder();
             if (store.space().last().isNearReserve()
                     && watermarks.logStartOffset() > store.active().baseOffset()
@@ -330,7 +332,7 @@ public final class LogMaintenance {
             throw new IllegalArgumentException("Cannot truncate " + store.topicPartition() + " to offset " + offset);
         }
         synchronized (lock) {
-            store.requireOpen();
+            status.requireOpen();
             watermarks.checkOrder();
             if (offset >= store.endOffset()) {
                 // A leader that appended nothing in its epoch may have left an epoch that begins at the end.
@@ -359,7 +361,7 @@ public final class LogMaintenance {
     }
 
     private Truncated truncateAt(long offset, int position) throws IOException {
-        boolean flushed = offset < store.recoveryPoint();
+        boolean flushed = offset < store.flushes().recoveryPoint();
         // Without producers there is nothing to replay, unless the truncation removes the marker of an expired one.
         boolean staysEmpty = producers.isEmpty()
                 && producers.isComplete()
@@ -384,7 +386,7 @@ public final class LogMaintenance {
     void truncateFullyAndStartAt(long offset) throws IOException {
         synchronized (lock) {
             LOG.info("Truncating {} fully; it now starts at offset {}", store.topicPartition(), offset);
-            store.requireOpen();
+            status.requireOpen();
             resumePoints.withdrawAbove(-1);
             store.truncateFullyAndStartAt(offset);
             damage.forgetRemoved();
@@ -401,21 +403,23 @@ public final class LogMaintenance {
 
     public void replace(List<LogSegment> fresh, List<LogSegment> old) throws IOException {
         synchronized (lock) {
-            store.requireOpen();
+            status.requireOpen();
             watermarks.checkOrder();
             if (old.contains(store.active())) {
-                throw store.violation("compaction would replace the active segment");
+                throw status.violation("compaction would replace the active segment");
             }
-            store.rewrite(() ->
-                    deleteSnapshots(store.files().replace(fresh, old, store.dir(), store.config().fileDeleteDelayMs)));
+            store.changes()
+                    .rewrite(() -> deleteSnapshots(
+                            store.files().replace(fresh, old, store.dir(), store.config().fileDeleteDelayMs)));
             damage.forgetRemoved();
         }
     }
 
     public void split(LogSegment overflowed) throws IOException {
         synchronized (lock) {
-            store.requireOpen();
-            store.rewrite(() -> deleteSnapshots(store.files().split(overflowed, store.dir(), store.config())));
+            status.requireOpen();
+            store.changes()
+                    .rewrite(() -> deleteSnapshots(store.files().split(overflowed, store.dir(), store.config())));
         }
     }
 
@@ -426,13 +430,13 @@ public final class LogMaintenance {
     /** Flushes what has changed, and closes the files. A producer snapshot saves the next start a scan. */
     void close() throws IOException {
         synchronized (lock) {
-            store.requireOpen();
+            status.requireOpen();
             flushRolled();
             if (store.hasChanged()) {
                 seal().publish();
             }
             epochs.flushPending();
-            store.markFlushed(store.endOffset());
+            store.flushes().markFlushed(store.endOffset());
             store.closeHandlers();
         }
     }
@@ -445,7 +449,7 @@ public final class LogMaintenance {
     public void replaceIndexes(LogSegment segment, DiskWork<TransactionIndex> install) throws IOException {
         // Recovery must not resume in a segment whose indexes have changed.
         resumePoints.withdrawAbove(segment.baseOffset() - 1);
-        store.onDisk("replacing indexes", () -> store.reopen(segment, install.run()));
+        status.onDisk("replacing indexes", () -> store.reopen(segment, install.run()));
     }
 
     /** See {@link ResumePoints#unflushedBytes}. */
@@ -457,8 +461,8 @@ public final class LogMaintenance {
     public ResumePoints.Draft flushForResume() {
         ResumePoints.Draft draft;
         synchronized (lock) {
-            store.requireOpen();
-            draft = store.onDisk("noting a resume point", () -> resumePoints.draft(!store.hasChanged()));
+            status.requireOpen();
+            draft = status.onDisk("noting a resume point", () -> resumePoints.draft(!store.hasChanged()));
         }
         flushRolled();
         flush(draft.offset());
@@ -470,14 +474,15 @@ public final class LogMaintenance {
      * method takes no lock.
      */
     public boolean isSealDue(long nowMs, long minBytes) {
-        return (unflushedBytes() >= minBytes || epochs.fallsWithin(store.recoveryPoint(), store.endOffset()))
+        return (unflushedBytes() >= minBytes
+                        || epochs.fallsWithin(store.flushes().recoveryPoint(), store.endOffset()))
                 && nowMs - store.lastAppendMs().orElse(openedMs) >= idleMs
-                && store.isReadable();
+                && status.isReadable();
     }
 
     /** Leaves the files as a clean shutdown does, while the log stays open. Appends do not wait for the flushes. */
     public ResumePoints.Draft seal() {
-        return store.hasChanged() ? store.onDisk("sealing the active segment", this::sealActive) : flushForResume();
+        return store.hasChanged() ? status.onDisk("sealing the active segment", this::sealActive) : flushForResume();
     }
 
     private ResumePoints.Draft sealActive() throws IOException {
@@ -487,7 +492,7 @@ public final class LogMaintenance {
         ResumePoints.Draft draft;
         int truncations;
         synchronized (lock) {
-            store.requireOpen();
+            status.requireOpen();
             store.space().requireRoom();
             resumePoints.beforeTrimming();
             store.trimActive();
@@ -500,20 +505,20 @@ public final class LogMaintenance {
             }
             isReplaceable = shortScanFindsProducers();
             draft = resumePoints.draft(true);
-            truncations = store.truncations();
+            truncations = store.changes().truncations();
             idleMs = Math.min(2 * idleMs, MAX_IDLE_MS);
         }
         flushRolled();
-        store.flushUnlessRemoved(active);
+        store.flushes().flushUnlessRemoved(active);
         if (snapshot.isPresent() && !isReplaceable) {
             flushSnapshot(snapshot.getAsLong());
         }
         if (!epochs.flushPending()) {
-            store.flushDirectory();
+            store.flushes().flushDirectory();
         }
         synchronized (lock) {
-            if (store.truncations() == truncations) {
-                store.markFlushed(draft.offset());
+            if (store.changes().truncations() == truncations) {
+                store.flushes().markFlushed(draft.offset());
                 store.markSealed();
             }
         }
@@ -532,11 +537,11 @@ public final class LogMaintenance {
     /** Renames a log that is to be deleted. */
     void retireDir(String name) throws IOException {
         synchronized (lock) {
-            store.requireOpen();
+            status.requireOpen();
             epochs.abandon();
             // A stray log is never closed cleanly, and a preallocated file would keep its zeros.
             store.fileTimes().trim(store.active());
-            store.renameDir(name);
+            status.renameDir(name);
             producers.snapshots().movedTo(store.dir());
         }
     }
@@ -544,8 +549,8 @@ public final class LogMaintenance {
     /** Renames a log that stays in use. */
     void moveDir(String name) throws IOException {
         synchronized (lock) {
-            store.requireOpen();
-            epochs.move(() -> store.renameDir(name), new File(store.logDir(), name));
+            status.requireOpen();
+            epochs.move(() -> status.renameDir(name), new File(store.logDir(), name));
             producers.snapshots().movedTo(store.dir());
         }
     }

@@ -9,14 +9,9 @@ import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.storage.internals.log.AppendOrigin;
-import org.apache.kafka.storage.internals.log.CompletedTxn;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
-import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 
 /**
  * Rebuilds the producer state at an offset by loading the newest earlier snapshot and replaying the records that
@@ -141,21 +136,12 @@ final class ProducerStateLoader {
             } else if (step instanceof SegmentWalk.Sound sound
                     && from < walk.nextOffset()
                     && walk.nextOffset() <= lastOffset) {
-                replay(producers, sound.batch());
+                producers.replay(sound.batch()).ifPresent(producers::completeTxn);
             }
         }
         if (walk.nextOffset() < lookup.extent().endOffset() && lookup.extent().endOffset() <= lastOffset) {
             CutEnd.find(lookup.source(), lookup.extent(), IndexEnds.of(segment), walk.nextOffset())
                     .ifPresent(producers::skip);
-        }
-    }
-
-    private static void replay(ProducerStates producers, RecordBatch batch) {
-        if (batch.hasProducerId()) {
-            ProducerAppendInfo update = producers.prepareUpdate(batch.producerId(), AppendOrigin.REPLICATION);
-            Optional<CompletedTxn> ended = update.append(batch, Optional.empty());
-            producers.update(update);
-            ended.ifPresent(producers::completeTxn);
         }
     }
 }

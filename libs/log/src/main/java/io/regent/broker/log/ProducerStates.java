@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.CompletedTxn;
@@ -286,6 +287,17 @@ final class ProducerStates {
         }
     }
 
+    /** Applies a stored batch, and returns the transaction that it ends, which the caller must complete. */
+    Optional<CompletedTxn> replay(RecordBatch batch) {
+        if (!batch.hasProducerId()) {
+            return Optional.empty();
+        }
+        ProducerAppendInfo update = prepareUpdate(batch.producerId(), AppendOrigin.REPLICATION);
+        Optional<CompletedTxn> ended = update.append(batch, Optional.empty());
+        update(update);
+        return ended;
+    }
+
     /**
      * Returns the last stable offset that follows from a transaction's end, for the index of aborted transactions.
      * Transactions that begin after the marker do not count, although they are open already if the same append has
@@ -408,7 +420,7 @@ final class ProducerStates {
 
     /** Whether the log is loading or open. Any thread may call it. */
     boolean isLive() {
-        return shared.map(open -> open.store.isReadable()).orElse(true);
+        return shared.map(open -> open.store.status().isReadable()).orElse(true);
     }
 
     /** The operations that the {@link ProducerBudget} performs on an open log. Any thread may call them. */

@@ -2,15 +2,11 @@ package io.regent.broker.log;
 
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.storage.internals.log.AppendOrigin;
-import org.apache.kafka.storage.internals.log.CompletedTxn;
 import org.apache.kafka.storage.internals.log.LogSegment;
-import org.apache.kafka.storage.internals.log.ProducerAppendInfo;
 
 /** What the recovery of a segment does with its transaction index. Used by the thread that loads the log. */
 sealed interface RecoveredTransactions {
@@ -25,7 +21,7 @@ sealed interface RecoveredTransactions {
      *
      * @param producers the state before the first batch, which advances with the batches
      */
-    record Derived(LogSegment segment, ProducerStates producers) implements RecoveredTransactions {
+    record Derived(LogSegment segment, ProducerRecovery producers) implements RecoveredTransactions {
         @Override
         public void begin() throws IOException {
             segment.txnIndex().reset();
@@ -33,22 +29,7 @@ sealed interface RecoveredTransactions {
 
         @Override
         public void add(RecordBatch batch) throws IOException {
-            if (batch.hasProducerId()) {
-                updateProducer(batch);
-            }
-            producers.setEndOffset(batch.nextOffset());
-        }
-
-        private void updateProducer(RecordBatch batch) throws IOException {
-            ProducerAppendInfo update = producers.prepareUpdate(batch.producerId(), AppendOrigin.REPLICATION);
-            Optional<CompletedTxn> ended = update.append(batch, Optional.empty());
-            producers.update(update);
-            if (ended.isPresent()) {
-                segment.updateTxnIndex(ended.get(), producers.lastStableOffset(ended.get()));
-                producers.completeTxn(ended.get());
-                // The state would keep each completed transaction, and a segment can have millions.
-                producers.transactions().dropDecidedBelow(Long.MAX_VALUE);
-            }
+            producers.replay(segment, batch);
         }
     }
 

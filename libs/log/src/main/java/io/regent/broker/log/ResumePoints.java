@@ -34,7 +34,8 @@ public final class ResumePoints {
     ResumePoints(SegmentStore store, ProducerStates producers, Optional<LogOffsetMetadata> stored) {
         this.store = store;
         this.producers = producers;
-        this.published = stored.orElseGet(() -> beforeSegmentOf(store, store.recoveryPoint()));
+        this.published =
+                stored.orElseGet(() -> beforeSegmentOf(store, store.flushes().recoveryPoint()));
     }
 
     /** Stands for the absence of a point. Its offset is below that of any truncation and any log end. */
@@ -95,9 +96,10 @@ public final class ResumePoints {
     }
 
     private synchronized void install(Draft draft, Optional<Path> file) throws IOException {
-        if (draft.equals(current) && store.isReadable()) {
-            if (draft.offset() > store.recoveryPoint()) {
-                throw store.violation("resume point " + draft.offset() + " would cover records that are not flushed");
+        if (draft.equals(current) && store.status().isReadable()) {
+            if (draft.offset() > store.flushes().recoveryPoint()) {
+                throw store.status()
+                        .violation("resume point " + draft.offset() + " would cover records that are not flushed");
             }
             if (file.isPresent()) {
                 ResumePointFile.install(file.get());
@@ -139,8 +141,8 @@ public final class ResumePoints {
 
         /** Replaces the log's point. Recovery uses it only if the checkpoint of the recovery point has reached it. */
         public void publish() {
-            store.onDisk("writing the resume point", () -> {
-                store.requireOpen();
+            store.status().onDisk("writing the resume point", () -> {
+                store.status().requireOpen();
                 Optional<ResumePoint> point = complete();
                 store.space()
                         .write(() -> install(

@@ -8,9 +8,7 @@ import io.regent.broker.log.segment.SegmentWalk;
 import io.regent.common.Invariant;
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,7 +19,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import org.apache.kafka.storage.internals.log.LogFileUtils;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.SnapshotFile;
@@ -37,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * segments are marked as deleted. Loading finishes a swap that was interrupted.
  */
 public final class SegmentFiles {
-    static final String CLEANED_SUFFIX = ".cleaned";
-    static final String SWAP_SUFFIX = ".swap";
+    public static final String CLEANED_SUFFIX = ".cleaned";
+    public static final String SWAP_SUFFIX = ".swap";
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentFiles.class);
 
@@ -48,27 +45,6 @@ public final class SegmentFiles {
     SegmentFiles(LogEnvironment environment, LogSegments segments) {
         this.environment = environment;
         this.segments = segments;
-    }
-
-    static File[] list(File dir) throws IOException {
-        File[] found = dir.listFiles(File::isFile);
-        if (found == null) {
-            throw new IOException("Cannot list " + dir);
-        }
-        return found;
-    }
-
-    static void truncate(File file, int bytes) throws IOException {
-        try (FileChannel channel = FileChannel.open(file.toPath(), StandardOpenOption.WRITE)) {
-            channel.truncate(bytes);
-        }
-    }
-
-    static boolean isIndexFile(File file) {
-        String name = file.getName();
-        return name.endsWith(LogFileUtils.INDEX_FILE_SUFFIX)
-                || name.endsWith(LogFileUtils.TIME_INDEX_FILE_SUFFIX)
-                || name.endsWith(LogFileUtils.TXN_INDEX_FILE_SUFFIX);
     }
 
     /** @param sourceBytes the size of the segments whose batches will be copied into the new segment */
@@ -235,15 +211,6 @@ public final class SegmentFiles {
             } catch (IOException e) {
                 cause.addSuppressed(e);
             }
-        }
-    }
-
-    /** The base offset in a segment file's name, if it has one. */
-    static Optional<Long> baseOffset(File file) {
-        try {
-            return Optional.of(LogFileUtils.offsetFromFile(file));
-        } catch (NumberFormatException | StringIndexOutOfBoundsException e) {
-            return Optional.empty();
         }
     }
 }

@@ -42,8 +42,14 @@ public final class SegmentLease {
     /** Leases the segment that has an offset, or else the first one. It waits for a change that is under way. */
     static SegmentLease at(SegmentStore store, LogDamage damage, long offset) throws Ended {
         synchronized (store.lock()) {
-            store.requireOpen();
-            return new SegmentLease(store, damage, store.active(), store.dir(), store.changes()).continuedAt(offset);
+            store.status().requireOpen();
+            return new SegmentLease(
+                            store,
+                            damage,
+                            store.active(),
+                            store.dir(),
+                            store.changes().count())
+                    .continuedAt(offset);
         }
     }
 
@@ -70,7 +76,10 @@ public final class SegmentLease {
     }
 
     public boolean isUnchanged() {
-        return store.isReadable() && store.isUnchangedSince(changes) && store.holds(segment) && dir.equals(store.dir());
+        return store.status().isReadable()
+                && store.changes().isUnchangedSince(changes)
+                && store.holds(segment)
+                && dir.equals(store.dir());
     }
 
     public void requireUnchanged() throws Ended {
@@ -101,10 +110,10 @@ public final class SegmentLease {
     public void overwrite(DiskTask write) throws IOException {
         commit(() -> {
             store.writes().call(() -> {
-                store.rewrite(write);
+                store.changes().rewrite(write);
                 return null;
             });
-            changes = store.changes();
+            changes = store.changes().count();
         });
     }
 

@@ -1,7 +1,6 @@
 package io.regent.broker.log;
 
 import io.regent.broker.log.batch.IndexRoom;
-import io.regent.broker.log.files.ResumePoint;
 import io.regent.broker.log.segment.MappingSegment;
 import java.io.File;
 import java.io.IOException;
@@ -48,14 +47,9 @@ final class SegmentOpener {
     }
 
     /**
-     * Returns a segment with the same open files that knows nothing of the offset index and the time index yet, so that
+     * Returns a segment with the same records that knows nothing of the offset index and the time index yet, so that
      * these files can be rewritten. The given segment must be neither changed nor closed afterwards.
      */
-    static LogSegment withUnmappedIndexes(LogSegment segment, LogConfig config, Time time) {
-        return withUnmappedIndexes(segment, segment.txnIndex(), config, time);
-    }
-
-    /** The same for a segment whose transaction index has been opened anew. */
     static LogSegment withUnmappedIndexes(
             LogSegment segment, TransactionIndex transactions, LogConfig config, Time time) {
         return open(
@@ -69,14 +63,20 @@ final class SegmentOpener {
                 time);
     }
 
-    /** Like {@link #withUnmappedIndexes}, but also ends the transaction index at the point. */
-    static LogSegment resumed(LogSegment segment, ResumePoint point, LogConfig config, Time time) throws IOException {
+    /**
+     * Like {@link #withUnmappedIndexes}, for a recovery that resumes at a position.
+     *
+     * @param keptBytes the length of the longer one of those two indexes at that position
+     * @param transactionBytes the length to which the transaction index is truncated
+     */
+    static LogSegment resumed(
+            LogSegment segment, int position, int keptBytes, int transactionBytes, LogConfig config, Time time)
+            throws IOException {
         File transactions = segment.txnIndex().file();
         segment.txnIndex().close();
-        if (transactions.length() > point.transactions().bytes()) {
-            SegmentFiles.truncate(transactions, point.transactions().bytes());
+        if (transactions.length() > transactionBytes) {
+            SegmentTruncation.truncateFile(transactions, transactionBytes);
         }
-        long keptBytes = Math.max(point.offsets().bytes(), point.times().bytes());
         return open(
                 segment.log(),
                 segment.baseOffset(),
@@ -84,11 +84,11 @@ final class SegmentOpener {
                 segment.timeIndexFile(),
                 new TransactionIndex(segment.baseOffset(), transactions),
                 config,
-                keptBytes + IndexRoom.bytesFor(segment.size() - point.last().end(), config.indexInterval),
+                keptBytes + IndexRoom.bytesFor(segment.size() - position, config.indexInterval),
                 time);
     }
 
-    /** Creates an active segment. Its indexes are empty files until {@link SegmentStore#activeForAppend}. */
+    /** Creates an active segment. Its indexes are empty files until {@link ActiveIndexes#makeRoom}. */
     static LogSegment fresh(File dir, long baseOffset, LogConfig config, Time time) throws IOException {
         Names names = Names.of(dir, baseOffset, "");
         FileRecords records = FileRecords.open(names.log(), false, config.initFileSize(), config.preallocate);

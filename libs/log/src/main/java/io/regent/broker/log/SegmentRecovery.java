@@ -22,6 +22,7 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegmentOffsetOverflowException;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ final class SegmentRecovery {
     private final LogSegment segment;
     private final int indexInterval;
     private final RecoveredTransactions transactions;
-    private final LogEpochs epochs;
+    private final LeaderEpochFileCache epochs;
     private final long flushedTo;
     private final long endOffset;
     private final long expectedEnd;
@@ -64,36 +65,33 @@ final class SegmentRecovery {
     private int previousEpoch = RecordBatch.NO_PARTITION_LEADER_EPOCH;
     private long nextOffset;
     private int latestEpoch;
-    private boolean foundTimestamps;
 
     /**
      * @param truncatedBytes how much the caller must remove from the end of the file
      * @param nextOffset the offset after the last valid batch
      */
-    record Result(int truncatedBytes, long nextOffset) {}
+    record Result(int truncatedBytes, long nextOffset, boolean hasTimestamps) {}
 
     /**
      * @param segment its indexes must not be mapped, see {@link SegmentOpener#withUnmappedIndexes}
-     * @param flushedTo the offset below which the records are known to have reached the disk
      * @param nextBase the base offset of the next segment, without which the log should end at the recovery point
      */
     SegmentRecovery(
             LogSegment segment,
             int indexInterval,
             RecoveredTransactions transactions,
-            LogEpochs epochs,
-            long flushedTo,
-            Optional<Long> nextBase,
-            long recoveryPoint) {
+            LeaderEpochFileCache epochs,
+            LogLoader.Checkpoints origin,
+            Optional<Long> nextBase) {
         this.segment = segment;
         this.indexInterval = indexInterval;
         this.transactions = transactions;
         // Batches that overlap the next segment must not end the log, unless no index could even hold their offsets.
         this.endOffset = nextBase.map(next -> Math.max(next, segment.baseOffset() + Integer.MAX_VALUE))
                 .orElse(Long.MAX_VALUE);
-        this.expectedEnd = nextBase.orElse(recoveryPoint);
+        this.expectedEnd = nextBase.orElse(origin.recoveryPoint());
         this.epochs = epochs;
-        this.flushedTo = flushedTo;
+        this.flushedTo = origin.flushedTo();
         this.latestEpoch = epochs.latestEpoch().orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH);
         this.nextOffset = segment.baseOffset();
     }
@@ -142,11 +140,6 @@ final class SegmentRecovery {
         }
     }
 
-    /** Whether any of the recovered batches has a timestamp. */
-    boolean foundTimestamps() {
-        return foundTimestamps;
-    }
-
     private Result writeIndexes(File offsetIndex) throws IOException {
         if (position == 0) {
             transactions.begin();
@@ -168,9 +161,8 @@ final class SegmentRecovery {
                         e.getMessage());
             }
             indexes.indexLargest();
-            foundTimestamps = indexes.largest().timestamp >= 0;
+            return new Result(segment.size() - position, nextOffset, indexes.largest().timestamp >= 0);
         }
-        return new Result(segment.size() - position, nextOffset);
     }
 
     private int keptOffsetBytes() {

@@ -150,13 +150,13 @@ public final class TombstoneState {
         }
         synchronized (this) {
             Stored next = change.apply(stored);
-            store.onDisk("writing " + FILE, () -> write(next));
+            store.status().onDisk("writing " + FILE, () -> write(next));
             stored = next;
         }
     }
 
     private void write(Stored next) throws IOException {
-        store.requireOpen();
+        store.status().requireOpen();
         Path temporary = store.dir().toPath().resolve(FILE + ".tmp");
         Files.writeString(temporary, next.format());
         Utils.flushFileIfExists(temporary);

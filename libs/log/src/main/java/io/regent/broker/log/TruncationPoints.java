@@ -16,7 +16,7 @@ record TruncationPoints(List<Point> newestFirst) {
     /**
      * The first byte that a truncation removes.
      *
-     * @param countAfter the value of {@link SegmentStore#truncations} once the truncation is complete
+     * @param countAfter the value of {@link ChangeCounter#truncations} once the truncation is complete
      */
     record Point(int countAfter, long segmentBaseOffset, int position) {
         boolean spares(long baseOffset, int endPosition) {

@@ -61,10 +61,10 @@ final class Watermarks {
         if (!known.messageOffsetOnly()) {
             return known;
         }
-        int truncations = store.truncations();
+        int truncations = store.changes().truncations();
         LogOffsetMetadata located = reader.metadataOrBare(known.messageOffset);
         synchronized (marksLock) {
-            if (highWatermark.equals(known) && store.truncations() == truncations) {
+            if (highWatermark.equals(known) && store.changes().truncations() == truncations) {
                 highWatermark = located;
             }
         }
@@ -88,10 +88,10 @@ final class Watermarks {
         if (!unstable.get().messageOffsetOnly()) {
             return unstable.get();
         }
-        int truncations = store.truncations();
+        int truncations = store.changes().truncations();
         LogOffsetMetadata located = reader.metadataOrBare(unstable.get().messageOffset);
         synchronized (marksLock) {
-            if (firstUnstable.equals(unstable) && store.truncations() == truncations) {
+            if (firstUnstable.equals(unstable) && store.changes().truncations() == truncations) {
                 firstUnstable = Optional.of(located);
             }
         }
@@ -108,11 +108,13 @@ final class Watermarks {
         long watermark = highWatermark();
         long end = store.endOffset();
         if (logStartOffset > stable || stable > watermark || watermark > end) {
-            throw store.violation("log start " + logStartOffset + ", last stable offset " + stable + ", high watermark "
-                    + watermark + " and log end " + end + " are out of order");
+            throw store.status()
+                    .violation("log start " + logStartOffset + ", last stable offset " + stable + ", high watermark "
+                            + watermark + " and log end " + end + " are out of order");
         }
-        if (store.recoveryPoint() > end) {
-            throw store.violation("recovery point " + store.recoveryPoint() + " is beyond the log end " + end);
+        if (store.flushes().recoveryPoint() > end) {
+            throw store.status()
+                    .violation("recovery point " + store.flushes().recoveryPoint() + " is beyond the log end " + end);
         }
     }
 
@@ -156,7 +158,7 @@ final class Watermarks {
         if (!isBehind(highWatermark, wanted)) {
             return Optional.empty();
         }
-        if (!store.isFlushDue()) {
+        if (!store.flushes().isFlushDue()) {
             return raise(wanted);
         }
         // An append holds the lock until the records that flush.messages counts are on disk.
@@ -169,8 +171,9 @@ final class Watermarks {
     private Optional<LogOffsetMetadata> raise(LogOffsetMetadata wanted) {
         synchronized (marksLock) {
             if (wanted.messageOffset > store.endOffset()) {
-                throw store.violation(
-                        "high watermark " + wanted.messageOffset + " would pass the log end " + store.endOffset());
+                throw store.status()
+                        .violation("high watermark " + wanted.messageOffset + " would pass the log end "
+                                + store.endOffset());
             }
             LogOffsetMetadata old = highWatermark;
             if (!isBehind(old, wanted)) {

@@ -26,7 +26,7 @@ class ActiveSegmentFlushTest {
         List<Lock> locks = List.of(lockOf(active.offsetIndex()), lockOf(active.timeIndex()));
         FutureTask<Long> flush = new FutureTask<>(() -> {
             log.flush();
-            return log.store().recoveryPoint();
+            return log.store().flushes().recoveryPoint();
         });
 
         locks.forEach(Lock::lock);

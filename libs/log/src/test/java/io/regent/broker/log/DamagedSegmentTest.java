@@ -192,7 +192,7 @@ class DamagedSegmentTest {
 
     @Test
     void aSegmentThatEndsWithAnEarlierBatchIsNoGap() throws IOException {
-        SegmentFiles.truncate(file(10, ".log").toFile(), 7 * BATCH_BYTES);
+        SegmentTruncation.truncateFile(file(10, ".log").toFile(), 7 * BATCH_BYTES);
         log = fixture.open(CONFIG, CLEAN);
 
         assertThat(refusedOffsets()).containsExactly(17, 18, 19);

@@ -67,7 +67,7 @@ class EpochCheckpointTest {
 
         log.flush();
 
-        assertThat(log.store().recoveryPoint()).isEqualTo(1);
+        assertThat(log.store().flushes().recoveryPoint()).isEqualTo(1);
         assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 0));
     }
 
@@ -145,7 +145,7 @@ class EpochCheckpointTest {
 
         assertThatThrownBy(log::flush).isInstanceOf(KafkaStorageException.class);
 
-        assertThat(log.store().recoveryPoint()).isZero();
+        assertThat(log.store().flushes().recoveryPoint()).isZero();
         assertThat(fixture.failures.hasOfflineLogDir(log.logDir())).isTrue();
     }
 

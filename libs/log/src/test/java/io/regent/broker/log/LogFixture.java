@@ -164,7 +164,7 @@ public final class LogFixture {
 
     /** Closes the active segment and starts a new one at the log end. */
     public static void roll(PartitionLog log) {
-        log.store().onDisk("rolling a segment", () -> log.maintenance().roll(OptionalLong.empty()));
+        log.store().status().onDisk("rolling a segment", () -> log.maintenance().roll(OptionalLong.empty()));
     }
 
     /** Sets the log start without any check, as only a bug could. */

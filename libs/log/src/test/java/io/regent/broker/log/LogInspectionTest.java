@@ -84,8 +84,8 @@ class LogInspectionTest {
                 var unused = log().store().segments().get(segment).orElseThrow().offsetIndex();
                 switch (harm) {
                     case FLIPPED -> flip(file, 7, 0);
-                    case CUT -> SegmentFiles.truncate(file.toFile(), 24);
-                    case EMPTIED -> SegmentFiles.truncate(file.toFile(), 0);
+                    case CUT -> SegmentTruncation.truncateFile(file.toFile(), 24);
+                    case EMPTIED -> SegmentTruncation.truncateFile(file.toFile(), 0);
                     case DELETED -> Files.delete(file);
                 }
                 LogInspection.run(log(), segment, segment + 1, bytes -> {});
@@ -153,7 +153,7 @@ class LogInspectionTest {
         int position = log().offsetMetadata(8).relativePositionInSegment;
         Path file = file(4, ".log");
         logs.close();
-        SegmentFiles.truncate(file.toFile(), position);
+        SegmentTruncation.truncateFile(file.toFile(), position);
         logs.start();
 
         assertNothingIsRebuilt();
@@ -218,7 +218,7 @@ class LogInspectionTest {
                         Long.MAX_VALUE,
                         new LogInspection.Reading(random.nextBoolean(), random.nextBoolean(), changing, offset -> {}));
             } catch (KafkaStorageException e) {
-                assertThat(log.store().isReadable()).as("%s", e).isFalse();
+                assertThat(log.store().status().isReadable()).as("%s", e).isFalse();
             }
             assertThat(log.store().segments().values())
                     .as("seed %d, round %d", seed, round)

@@ -243,7 +243,7 @@ class LogRecoveryTest {
         append(log, idempotent(7, 0, 0, record("a", "1")));
         log.appendAsLeader(batch("2"), EPOCH + 1, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
         kill();
-        assertThat(reopen(KILLED).store().recoveryPoint()).isZero();
+        assertThat(reopen(KILLED).store().flushes().recoveryPoint()).isZero();
         kill();
 
         reopen(KILLED);

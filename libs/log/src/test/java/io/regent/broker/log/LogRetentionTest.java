@@ -100,7 +100,8 @@ class LogRetentionTest {
         log.deleteOldSegments();
         fixture.scheduler.advance(1);
 
-        assertThatThrownBy(() -> log.store().onDisk("reading", () -> oldest.readInto(ByteBuffer.allocate(10), 0)))
+        assertThatThrownBy(() ->
+                        log.store().status().onDisk("reading", () -> oldest.readInto(ByteBuffer.allocate(10), 0)))
                 .isInstanceOf(KafkaStorageException.class);
 
         assertThat(append(log, "4").firstOffset()).isEqualTo(3);

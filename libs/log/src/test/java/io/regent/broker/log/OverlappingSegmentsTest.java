@@ -91,7 +91,7 @@ class OverlappingSegmentsTest {
     @ValueSource(ints = {0, 1, 1000})
     void aSegmentThatWasCopiedDuringAnAppendIsSetAside(int copiedBytes) throws IOException {
         copyTwice();
-        SegmentFiles.truncate(file(150, ".log").toFile(), copiedBytes);
+        SegmentTruncation.truncateFile(file(150, ".log").toFile(), copiedBytes);
         Files.write(file(150, ".index"), new byte[4096]);
         Files.write(file(150, ".timeindex"), new byte[4092]);
         start(Stop.CLEAN, 320);
@@ -337,7 +337,9 @@ class OverlappingSegmentsTest {
         for (long offset = 0; offset < end; offset++) {
             long next = offset;
             if (Arrays.stream(rolls).anyMatch(roll -> roll == next)) {
-                written.store().onDisk("rolling", () -> written.maintenance().roll(OptionalLong.of(next)));
+                written.store()
+                        .status()
+                        .onDisk("rolling", () -> written.maintenance().roll(OptionalLong.of(next)));
             }
             if (isKept.test(offset)) {
                 written.appendAsFollower(batchAt.apply(offset), Integer.MAX_VALUE);

@@ -174,8 +174,8 @@ class PartitionLogTest {
     @Test
     @Violates("recovery point 2 would pass the log end 1")
     void aRecoveryPointBeyondTheEndIsAViolation() {
-        assertGoesOfflineWithItsRecords(() -> log.store().markFlushed(2));
-        assertThat(log.store().recoveryPoint()).isZero();
+        assertGoesOfflineWithItsRecords(() -> log.store().flushes().markFlushed(2));
+        assertThat(log.store().flushes().recoveryPoint()).isZero();
     }
 
     private void assertGoesOfflineWithItsRecords(DiskTask faultyChange) {
@@ -186,7 +186,7 @@ class PartitionLogTest {
             assertThatThrownBy(faultyChange::run).isInstanceOf(KafkaStorageException.class);
         }
 
-        assertThat(log.store().hasViolation()).isTrue();
+        assertThat(log.store().status().hasViolation()).isTrue();
         assertThat(segment).isNotEmpty();
         assertThat(fixture.failures.hasOfflineLogDir(log.logDir())).isFalse();
     }
@@ -355,7 +355,7 @@ class PartitionLogTest {
 
         fixture.scheduler.advance(0);
 
-        assertThat(log.store().recoveryPoint()).isLessThanOrEqualTo(1);
+        assertThat(log.store().flushes().recoveryPoint()).isLessThanOrEqualTo(1);
     }
 
     @Test
@@ -375,10 +375,10 @@ class PartitionLogTest {
         raced.flush();
 
         assertThat(raced.logEndOffset()).isEqualTo(1);
-        assertThat(raced.store().recoveryPoint()).isZero();
+        assertThat(raced.store().flushes().recoveryPoint()).isZero();
         append(raced, "2b");
         raced.flush();
-        assertThat(raced.store().recoveryPoint()).isEqualTo(2);
+        assertThat(raced.store().flushes().recoveryPoint()).isEqualTo(2);
     }
 
     @Test

@@ -113,7 +113,7 @@ public final class RepairableLog implements RangeRepair.Source, AutoCloseable {
     }
 
     public void cut(long offset, int distance) throws IOException {
-        SegmentFiles.truncate(fileOf(offset).toFile(), positionOf(offset) + distance);
+        SegmentTruncation.truncateFile(fileOf(offset).toFile(), positionOf(offset) + distance);
     }
 
     private int positionOf(long offset) throws IOException {

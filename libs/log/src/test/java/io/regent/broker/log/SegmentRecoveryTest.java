@@ -96,18 +96,16 @@ class SegmentRecoveryTest {
                 config().indexInterval,
                 0,
                 fixture.time)) {
-            var producers =
-                    new ProducerStates(LogDirNames.parse(fixture.dir), LogListing.of(fixture.dir), fixture.environment);
-            LogEpochs epochs = LogEpochs.open(fixture.dir, List.of(), fixture.environment, false);
+            var log = new UnopenedLog(LogListing.of(fixture.dir), config(), fixture.environment, 0, false);
+            log.producers.rebuildBefore(segment);
 
             new SegmentRecovery(
                             segment,
                             config().indexInterval,
-                            new RecoveredTransactions.Derived(segment, producers),
-                            epochs,
-                            0,
-                            Optional.empty(),
-                            0)
+                            new RecoveredTransactions.Derived(segment, log.producers),
+                            log.epochs(),
+                            new LogLoader.Checkpoints(false, 0, 0),
+                            Optional.empty())
                     .runRepeatably();
 
             assertThat(offsetIndex).exists();

@@ -76,7 +76,7 @@ public final class SpoiledBatch {
 
     public void repair() throws IOException {
         synchronized (log.store().lock()) {
-            log.store().rewrite(() -> Files.write(file, original, StandardOpenOption.WRITE));
+            log.store().changes().rewrite(() -> Files.write(file, original, StandardOpenOption.WRITE));
         }
         log.damage().rangesAndDoubts().forEach(log.damage()::forget);
     }

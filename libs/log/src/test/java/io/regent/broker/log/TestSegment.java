@@ -26,7 +26,13 @@ public final class TestSegment implements AutoCloseable {
     public LogSlice slice(int position, int size) {
         // The bytes are no batches, and are never verified.
         return new LogSlice(
-                log.store(), null, 0, log.store().truncations(), log.store().active(), position, size);
+                log.store(),
+                null,
+                0,
+                log.store().changes().truncations(),
+                log.store().active(),
+                position,
+                size);
     }
 
     public LogSlice all() {

@@ -56,7 +56,7 @@ class UnmappedIndexesTest {
         log.renameForDeletion();
         LogSegment segment = log.store().active();
 
-        assertThatThrownBy(() -> log.store().onDisk("reading", () -> {
+        assertThatThrownBy(() -> log.store().status().onDisk("reading", () -> {
                     log.delete();
                     return segment.translateOffset(0);
                 }))
@@ -117,7 +117,7 @@ class UnmappedIndexesTest {
         if (random.nextBoolean()) {
             Files.deleteIfExists(log.store().active().offsetIndexFile().toPath());
         }
-        open(new LogLoader.Checkpoints(false, 0, log.store().recoveryPoint()));
+        open(new LogLoader.Checkpoints(false, 0, log.store().flushes().recoveryPoint()));
     }
 
     /** In between, Kafka's class checks the indexes, since a Kafka broker would trust them after a clean stop. */

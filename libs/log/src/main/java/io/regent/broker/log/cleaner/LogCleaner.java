@@ -304,6 +304,7 @@ public final class LogCleaner {
             SparedSegments spared = SparedSegments.of(log);
             long firstDirty = progress.firstDirty(log, checkpoint, spared);
             var candidate = log.store()
+                    .status()
                     .onDisk(
                             "computing the dirty ratio",
                             () -> CleaningCandidate.of(
@@ -322,7 +323,7 @@ public final class LogCleaner {
 
     private boolean isInUse(PartitionLog log) {
         return !environment.isOffline(log.logDir())
-                && !log.store().hasViolation()
+                && !log.store().status().hasViolation()
                 && current.apply(log.topicPartition()).filter(log::equals).isPresent();
     }
 

@@ -173,7 +173,7 @@ final class LogCompaction {
      */
     private List<AbortedTxn> verifiedAborts() {
         long firstOffset = log.store().segments().firstSegmentBaseOffset().orElseThrow();
-        long changes = log.store().changes();
+        long changes = log.store().changes().count();
         IntConsumer throttle = bytes -> {
             checkWanted.run();
             resources.throttle().accept(bytes);
@@ -184,7 +184,7 @@ final class LogCompaction {
                 firstOffset,
                 candidate.firstUncleanable(),
                 new LogInspection.Reading(false, false, throttle, verifiedTo::set));
-        if (candidate.isOutdated() || !log.store().isUnchangedSince(changes)) {
+        if (candidate.isOutdated() || !log.store().changes().isUnchangedSince(changes)) {
             throw new OutdatedException();
         }
         return log.abortedTransactions(firstOffset, candidate.firstUncleanable()).stream()

@@ -190,7 +190,7 @@ public final class LogDirectories {
             return true;
         } catch (RuntimeException | Error e) {
             LOG.error("Failed to close {}; it will be recovered at the next start", log, e);
-            if (log.store().hasViolation()) {
+            if (log.store().status().hasViolation()) {
                 log.closeHandlers();
             }
             return false;

@@ -195,7 +195,7 @@ public final class LogDirectory {
         Map<TopicPartition, Long> points = new HashMap<>();
         unopened.forEach((topicPartition, origin) -> points.put(topicPartition, origin.recoveryPoint()));
         for (PartitionLog log : logs) {
-            points.put(log.topicPartition(), log.store().recoveryPoint());
+            points.put(log.topicPartition(), log.store().flushes().recoveryPoint());
         }
         recoveryPoints.write(points);
     }

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -75,5 +76,14 @@ public record LogListing(File dir, Set<String> names) {
             }
         }
         return within > 1;
+    }
+
+    /** The base offset in a segment file's name, if it has one. */
+    public static Optional<Long> baseOffset(File file) {
+        try {
+            return Optional.of(LogFileUtils.offsetFromFile(file));
+        } catch (NumberFormatException | StringIndexOutOfBoundsException e) {
+            return Optional.empty();
+        }
     }
 }

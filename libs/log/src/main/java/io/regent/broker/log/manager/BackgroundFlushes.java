@@ -200,7 +200,7 @@ final class BackgroundFlushes {
             long bytes = log.maintenance().unflushedBytes();
             if (bytes >= limits.busyBytes()
                     && bytes >= log.producers().count() * BYTES_PER_PRODUCER
-                    && log.store().isReadable()) {
+                    && log.store().status().isReadable()) {
                 busy.add(new Backlog(log, bytes));
             }
         }

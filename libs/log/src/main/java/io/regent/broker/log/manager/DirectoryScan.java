@@ -194,8 +194,8 @@ final class DirectoryScan implements Runnable {
             partitions
                     .tailMap(from.log())
                     .forEach((name, partition) -> manager.getLog(partition)
-                            .filter(log ->
-                                    log.logDir().equals(dir) && log.store().recoveryPoint() > log.logStartOffset())
+                            .filter(log -> log.logDir().equals(dir)
+                                    && log.store().flushes().recoveryPoint() > log.logStartOffset())
                             .ifPresent(log -> verify(name, log)));
             if (storedAtBytes > 0 || !from.equals(ScanProgress.At.START)) {
                 store(new ScanProgress.Finished(time.milliseconds()));
@@ -207,7 +207,7 @@ final class DirectoryScan implements Runnable {
 
         private void verify(String name, PartitionLog log) {
             long first = Math.max(log.logStartOffset(), name.equals(from.log()) ? from.offset() : 0);
-            if (first < log.store().recoveryPoint()) {
+            if (first < log.store().flushes().recoveryPoint()) {
                 boolean unused = inspect(
                         log,
                         first,
@@ -228,7 +228,7 @@ final class DirectoryScan implements Runnable {
         private void store(ScanProgress progress) {
             try {
                 // Nothing is written to a directory that has failed.
-                if (own(manager.allLogs()).anyMatch(log -> log.store().isReadable())) {
+                if (own(manager.allLogs()).anyMatch(log -> log.store().status().isReadable())) {
                     progress.write(Path.of(dir), rate.bytesPerSecond());
                 }
             } catch (IOException e) {

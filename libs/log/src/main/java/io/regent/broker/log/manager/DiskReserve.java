@@ -66,7 +66,7 @@ public final class DiskReserve {
 
     private Stream<AuditedLog> openLogs() {
         return manager.logsAndCopies().stream()
-                .filter(log -> log.store().isReadable())
+                .filter(log -> log.store().status().isReadable())
                 .map(log ->
                         new AuditedLog(log.space(), log::sizeInBytes, log::flush, log.maintenance()::releaseBlocks));
     }

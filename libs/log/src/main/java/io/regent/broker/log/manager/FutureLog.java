@@ -84,7 +84,7 @@ public final class FutureLog {
      * @throws KafkaStorageException when a disk fails, or one of the logs is gone
      */
     public synchronized Copied copy(PartitionLog current, int maxBytes) {
-        long changes = current.store().changes();
+        long changes = current.store().changes().count();
         if (!verifyCopy(current, maxBytes) || align(current)) {
             return new Copied(Step.ADVANCED, 0);
         }
@@ -100,7 +100,7 @@ public final class FutureLog {
             }
             return new Copied(Step.DAMAGED, 0);
         } catch (KafkaStorageException e) {
-            if (current.store().isUnchangedSince(changes)) {
+            if (current.store().changes().isUnchangedSince(changes)) {
                 throw e;
             }
             // A repair or the cleaner has disturbed the read.
@@ -148,6 +148,7 @@ public final class FutureLog {
                 && from.read(offset, maxBytes, FetchIsolation.LOG_END, true).records instanceof LogSlice slice
                 && slice.sizeInBytes() > 0) {
             return from.store()
+                    .status()
                     .onDisk(
                             "copying",
                             () -> SoundBatches.in(from, slice, ByteBuffer.allocate(slice.sizeInBytes()), true));
@@ -194,7 +195,7 @@ public final class FutureLog {
             restartAt(current.logStartOffset());
             return true;
         }
-        if (alignedAt.isPresent() && current.store().isUnchangedSince(alignedAt.getAsLong())) {
+        if (alignedAt.isPresent() && current.store().changes().isUnchangedSince(alignedAt.getAsLong())) {
             // A batch whose epoch disagrees with the source's checkpoint would otherwise be copied again and again.
             return false;
         }
@@ -269,7 +270,7 @@ public final class FutureLog {
         log.inheritEpochs(current);
         doubts.forEach(offset -> log.verify(offset, 0));
         log.updateHighWatermark(current.highWatermark());
-        if (log.store().recoveryPoint() < current.store().recoveryPoint()) {
+        if (log.store().flushes().recoveryPoint() < current.store().flushes().recoveryPoint()) {
             // Records that were flushed in the former directory must be flushed in the new one.
             log.flush();
         }

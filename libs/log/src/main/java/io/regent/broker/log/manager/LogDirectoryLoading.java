@@ -121,7 +121,10 @@ final class LogDirectoryLoading {
                 .filter(log -> log.logDir().equals(directory.path()))
                 .forEach(log -> inside.put(log.topicPartition(), log));
         try {
-            if (!limited(snapshot.recoveryPoints, inside, log -> log.store().recoveryPoint())
+            if (!limited(
+                            snapshot.recoveryPoints,
+                            inside,
+                            log -> log.store().flushes().recoveryPoint())
                     .equals(snapshot.recoveryPoints)) {
                 directory.checkpointRecoveryPoints(inside.values());
             }

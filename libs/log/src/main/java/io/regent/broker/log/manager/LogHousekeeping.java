@@ -82,7 +82,7 @@ final class LogHousekeeping {
         environment
                 .violationListener()
                 .set(partition -> manager.getLog(partition)
-                        .filter(log -> log.store().hasViolation())
+                        .filter(log -> log.store().status().hasViolation())
                         .ifPresent(log -> listener.logDirFailed(log.logDir(), Set.of(partition))));
         failureWatch =
                 Thread.ofPlatform().daemon().name("log-dir-failure-watch").start(() -> watchFailures(listener));
@@ -180,7 +180,7 @@ final class LogHousekeeping {
 
     private void flushDirty() {
         forEachLog(log -> {
-            if (log.store().msSinceFlush() >= log.config().flushMs) {
+            if (log.store().flushes().msSinceFlush() >= log.config().flushMs) {
                 log.flush();
             }
         });

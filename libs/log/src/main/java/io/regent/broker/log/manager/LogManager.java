@@ -505,7 +505,7 @@ public final class LogManager implements AutoCloseable {
     /** A truncated log must take no records while a checkpoint still has its former offsets. */
     private void closeUnlessCheckpointed(PartitionLog log) {
         if (!housekeeping.settleCheckpoints(log.logDir())) {
-            var unused = log.store().interrupted("truncating");
+            var unused = log.store().status().interrupted("truncating");
         }
     }
 

@@ -168,7 +168,7 @@ public final class LogMoves {
                 housekeeping.checkpointLogStarts(copy.log().logDir());
             }
             housekeeping.requireCheckpoints(copy.log().logDir());
-            copy.log().store().onDisk("finishing a move", () -> {
+            copy.log().store().status().onDisk("finishing a move", () -> {
                 FileShortage.probe();
                 return null;
             });

@@ -16,7 +16,7 @@ final class RequestedScans {
     private static final long FIRST_PAUSE_MS = 1_000;
     private static final long MAX_PAUSE_MS = 600_000;
 
-    /** @param changes the log's {@link SegmentStore#changes} before it was inspected */
+    /** @param changes the log's {@link ChangeCounter#count} before it was inspected */
     private record Served(long changes, long endMs, long pauseMs) {}
 
     private final Time time;
@@ -32,7 +32,7 @@ final class RequestedScans {
     /** Serves the log's request, and returns when to call again even without a new one, or {@link Long#MAX_VALUE}. */
     long serve(PartitionLog log) {
         long nowMs = time.hiResClockMs();
-        long changes = log.store().changes();
+        long changes = log.store().changes().count();
         Optional<Served> last = Optional.ofNullable(served.get(log))
                 .filter(before -> before.changes() == changes && nowMs - before.endMs() < 2 * MAX_PAUSE_MS);
         long dueMs = last.map(before -> before.endMs() + before.pauseMs()).orElse(nowMs);
@@ -40,7 +40,7 @@ final class RequestedScans {
             return dueMs;
         }
         log.damage().takeScanRequest().ifPresent(request -> {
-            if (!inspection.test(log, request) && log.store().isReadable()) {
+            if (!inspection.test(log, request) && log.store().status().isReadable()) {
                 log.damage().requestScan(request.firstOffset(), request.endOffset());
             }
             long pauseMs = last.map(before -> Math.min(2 * before.pauseMs(), MAX_PAUSE_MS))

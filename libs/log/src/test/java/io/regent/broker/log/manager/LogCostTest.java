@@ -245,7 +245,7 @@ class LogCostTest {
         SimpleRecord megabyte = record("k", "v".repeat(1_000_000));
         IntStream.range(0, 100).forEach(i -> append(neighbors.getFirst(), batch(megabyte)));
         logs.scheduler.advance(100);
-        assertThat(neighbors.getFirst().store().recoveryPoint()).isZero();
+        assertThat(neighbors.getFirst().store().flushes().recoveryPoint()).isZero();
 
         IntStream.range(0, 40).forEach(i -> append(neighbors.getLast(), batch(megabyte)));
         logs.scheduler.advance(100);

@@ -547,7 +547,7 @@ class LogManagerTest {
     }
 
     private static void breakDisk(PartitionLog log) {
-        assertThatThrownBy(() -> log.store().onDisk("testing", () -> {
+        assertThatThrownBy(() -> log.store().status().onDisk("testing", () -> {
                     throw new IOException("no space left");
                 }))
                 .isInstanceOf(KafkaStorageException.class);

@@ -101,7 +101,7 @@ class LogWarningsTest {
         }
 
         assertThat(warnings.list).isEmpty();
-        assertThat(log.store().recoveryPoint()).isEqualTo(2);
+        assertThat(log.store().flushes().recoveryPoint()).isEqualTo(2);
     }
 
     @Test

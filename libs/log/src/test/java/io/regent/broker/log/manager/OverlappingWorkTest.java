@@ -147,7 +147,7 @@ class OverlappingWorkTest {
 
         log.flush();
 
-        assertThat(log.store().recoveryPoint()).isEqualTo(2);
+        assertThat(log.store().flushes().recoveryPoint()).isEqualTo(2);
     }
 
     @Test
@@ -278,7 +278,7 @@ class OverlappingWorkTest {
 
         time.setWallClockBy(-HOUR_MS);
         logs.scheduler.advance(60_000);
-        assertThat(log.store().recoveryPoint()).isEqualTo(1);
+        assertThat(log.store().flushes().recoveryPoint()).isEqualTo(1);
 
         time.setWallClockBy(2 * HOUR_MS);
         assertThat(log.deleteOldSegments()).isEqualTo(1);

@@ -164,7 +164,7 @@ final class LogCheck {
                 assertThat(log.epochAt(batch.baseOffset())).hasValue(batch.partitionLeaderEpoch());
             }
         }
-        long flushedTo = log.store().recoveryPoint();
+        long flushedTo = log.store().flushes().recoveryPoint();
         if (found.stream()
                 .anyMatch(batch -> promise.maxStart() <= batch.baseOffset() && batch.baseOffset() < flushedTo)) {
             assertThat(LeaderEpochCheckpointFile.newFile(log.dir()))

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 enum NecessaryFlush {
     TOPIC_ID("PartitionLog.writeTopicId", ".tmp", "APPEND FLUSH"),
     EPOCHS("EpochCheckpoint.flushPending", ".tmp", "APPEND FLUSH NEW_EPOCH APPEND ROLL BACKGROUND_TASKS CHECKPOINTS"),
-    RECORDS("SegmentStore.flush", ".log", "APPEND FLUSH"),
-    NEW_SEGMENT("SegmentStore.flush", "/", "APPEND FLUSH ROLL APPEND FLUSH"),
+    RECORDS("FlushProgress.flush", ".log", "APPEND FLUSH"),
+    NEW_SEGMENT("FlushProgress.flush", "/", "APPEND FLUSH ROLL APPEND FLUSH"),
     ROLLED_RECORDS("LogMaintenance.flushRoll", ".log", "APPEND ROLL BACKGROUND_TASKS"),
     ROLLED_OFFSET_INDEX("LogMaintenance.flushRoll", ".index", "APPEND APPEND ROLL BACKGROUND_TASKS STOP"),
     ROLLED_TIME_INDEX("LogMaintenance.flushRoll", ".timeindex", "APPEND FLUSH ROLL BACKGROUND_TASKS STOP"),
@@ -22,7 +22,7 @@ enum NecessaryFlush {
     COMPACTED_INDEXES("LogCompaction.clean", "index.cleaned", "APPEND ROLL COMPACT CHECKPOINTS"),
     MOVED_RECORDS("FutureLog.inherit", ".log", "APPEND MOVE"),
     MOVED_LOG_START("FutureLog.flush", ".tmp", "APPEND APPEND COPY DELETE_RECORDS CHECKPOINTS MOVE"),
-    RENAMED_LOG("SegmentStore.renameDir", "/", "APPEND FLUSH MOVE"),
+    RENAMED_LOG("LogStatus.renameDir", "/", "APPEND FLUSH MOVE"),
     CLOSED_RECORDS("LogMaintenance.sealActive", ".log", "APPEND STOP"),
     CLOSED_INDEXES("LogMaintenance.sealActive", "index", "APPEND FLUSH STOP"),
     CLOSED_NAMES("LogMaintenance.close", "/", "APPEND FLUSH APPEND APPEND APPEND STOP"),
@@ -31,9 +31,9 @@ enum NecessaryFlush {
     IDLE_INDEXES("BackgroundFlushes.sealIdle", "index", "APPEND IDLE STOP"),
     WITHDRAWN_POINT("ResumePointFile.withdraw", "/", "APPEND APPEND RESUME_POINT WRITE_BACK BEGIN_TRUNCATION"),
     REMOVED_MARKER("LogDirectory.takeCleanMarker", "/", "APPEND STOP START APPEND"),
-    RECOVERED_RECORDS("LogLoader.recoverFrom", ".log", "APPEND ROLL KILL START STOP"),
+    RECOVERED_RECORDS("LogRecovery.recoverFrom", ".log", "APPEND ROLL KILL START STOP"),
     REBUILT_INDEXES("SegmentRecovery.runRepeatably", "index", "APPEND ROLL KILL START STOP"),
-    DISCARDED_NAMES("LogLoader.discard", "/", "APPEND ROLL APPEND POWER_CUT START APPEND");
+    DISCARDED_NAMES("UnopenedLog.discard", "/", "APPEND ROLL APPEND POWER_CUT START APPEND");
 
     private final String method;
     private final String fileSuffix;

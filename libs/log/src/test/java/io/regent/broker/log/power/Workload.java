@@ -186,7 +186,7 @@ final class Workload {
                 log().truncateTo(offset);
             }
             case WRITE_BACK ->
-                log().store().onDisk("writing back", () -> {
+                log().store().status().onDisk("writing back", () -> {
                     Utils.flushFileIfExists(log().dir().toPath().resolve(HiddenResumePoint.FILE));
                     Utils.flushDir(log().dir().toPath());
                     return null;
@@ -215,7 +215,7 @@ final class Workload {
             case START -> start();
         }
         if (broker != null) {
-            flushedTo = Math.max(flushedTo, log().store().recoveryPoint());
+            flushedTo = Math.max(flushedTo, log().store().flushes().recoveryPoint());
             maxStart = Math.max(maxStart, log().logStartOffset());
         }
     }

@@ -7,7 +7,7 @@ import io.regent.broker.group.settings.GroupKeys;
 import io.regent.broker.log.ProducerBudget;
 import io.regent.broker.log.batch.RecordHeapLimit;
 import io.regent.broker.log.disk.DiskSpace;
-import io.regent.broker.log.manager.BackgroundScan;
+import io.regent.broker.log.manager.BackgroundScrubber;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.metadata.PlanHead;
 import io.regent.zk.client.ZkSecurity;
@@ -265,7 +265,7 @@ public final class RegentConfigs {
                 .define(
                         LOG_SCAN_BYTES_PER_SECOND_CONFIG,
                         ConfigDef.Type.LONG,
-                        BackgroundScan.DEFAULT_BYTES_PER_SECOND,
+                        BackgroundScrubber.DEFAULT_BYTES_PER_SECOND,
                         ConfigDef.Range.atLeast(0),
                         ConfigDef.Importance.LOW,
                         LOG_SCAN_BYTES_PER_SECOND_DOC)

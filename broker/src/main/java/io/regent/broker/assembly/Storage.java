@@ -6,7 +6,7 @@ import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.lifecycle.ShutdownStack;
 import io.regent.broker.lifecycle.WatchedScheduler;
-import io.regent.broker.log.manager.BackgroundScan;
+import io.regent.broker.log.manager.BackgroundScrubber;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.replica.TopicTraffic;
 import io.regent.common.ExpiryClock;
@@ -40,7 +40,7 @@ record Storage(KafkaScheduler scheduler, TopicTraffic traffic, LogManager logs) 
 
     /** Starts to verify the logs in the background, once they are open. */
     void startScan(DynamicConfig dynamic, ShutdownStack parts) {
-        BackgroundScan scan = parts.keep("scan of the logs", new BackgroundScan());
+        BackgroundScrubber scan = parts.keep("scan of the logs", new BackgroundScrubber());
         dynamic.addListener(now -> scan.setRate(now.effective().getLong(DynamicKeys.LOG_SCAN_BYTES_PER_SECOND)));
         scan.start(logs);
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.disk.DurableFiles;
 import io.regent.broker.cluster.NodeClock;
-import io.regent.broker.log.LogInspection;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
+import io.regent.broker.log.scrub.LogScrubber;
 import io.regent.broker.replica.TopicTraffic;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ public final class SoundLogs {
             logs.startup(topic -> new Properties(), (dir, lost) -> {});
             for (PartitionLog log : logs.allLogs()) {
                 List<LogSegment> before = List.copyOf(log.store().segments().values());
-                LogInspection.run(log, 0, Long.MAX_VALUE, bytes -> {});
+                LogScrubber.run(log, 0, Long.MAX_VALUE, bytes -> {});
                 assertThat(log.damage().isSound()).as("%s is sound", log).isTrue();
                 assertThat(log.store().segments().values())
                         .as("segments whose indexes were kept")

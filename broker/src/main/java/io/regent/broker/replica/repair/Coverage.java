@@ -1,6 +1,6 @@
 package io.regent.broker.replica.repair;
 
-import io.regent.broker.log.UnrepairableException;
+import io.regent.broker.log.repair.UnrepairableException;
 import java.io.IOException;
 import java.util.Objects;
 import org.apache.kafka.common.KafkaException;

@@ -1,6 +1,6 @@
 package io.regent.broker.replica.repair;
 
-import io.regent.broker.log.RangeRepair;
+import io.regent.broker.log.repair.RangeRepair;
 import java.io.IOException;
 import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.log.DamagedRecordsException;
 import io.regent.broker.log.LogFixture;
-import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.replica.control.TestRecords.Wanted;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ class FetchAtDamageTest {
 
         assertThat(errorFor(2)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
         assertThat(errorFor(FetchRequest.DEBUGGING_CONSUMER_ID)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-        try (LogScan load = new LogScan(() -> log, 1_000)) {
+        try (SequentialLogReader load = new SequentialLogReader(() -> log, 1_000)) {
             assertThatThrownBy(load::next).isInstanceOf(DamagedRecordsException.class);
         }
     }

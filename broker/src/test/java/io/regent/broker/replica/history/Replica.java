@@ -4,12 +4,12 @@ import static io.regent.broker.replica.control.TestBroker.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.regent.broker.log.LogInspection;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.cleaner.LogCleaner;
 import io.regent.broker.log.manager.FutureLog;
 import io.regent.broker.log.manager.LogMoves;
 import io.regent.broker.log.manager.ManagedLogs;
+import io.regent.broker.log.scrub.LogScrubber;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -134,8 +134,8 @@ final class Replica implements AutoCloseable {
             logs.scheduler.advance(0);
             log().damage()
                     .takeScanRequest()
-                    .ifPresent(request ->
-                            LogInspection.run(log(), request.firstOffset(), request.endOffset(), bytes -> {}));
+                    .ifPresent(
+                            request -> LogScrubber.run(log(), request.firstOffset(), request.endOffset(), bytes -> {}));
         }
     }
 

@@ -3,8 +3,8 @@ package io.regent.broker.group;
 import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.group.records.GroupRecords;
 import io.regent.broker.group.records.OffsetTopicIds;
-import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.broker.standby.CompactedLog;
 import io.regent.broker.standby.KeptRecord;
 import io.regent.broker.standby.LogReplay;
@@ -136,7 +136,7 @@ final class GroupRecordLoader {
         if (batch.isTransactional() && !batch.isControlBatch()) {
             undecided.put(batch.producerId(), batch.lastOffset());
         }
-        records += LogScan.forEachRecord(batch, entry -> replay(batch, entry));
+        records += SequentialLogReader.forEachRecord(batch, entry -> replay(batch, entry));
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.regent.broker.standby;
 
-import io.regent.broker.log.LogScan;
+import io.regent.broker.log.reader.SequentialLogReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ final class LastValues {
      * @throws InvalidRecordException for a record that no coordinator writes
      */
     int add(RecordBatch batch) {
-        return LogScan.forEachRecord(batch, entry -> add(batch, entry));
+        return SequentialLogReader.forEachRecord(batch, entry -> add(batch, entry));
     }
 
     private void add(RecordBatch batch, Record entry) {

@@ -2,7 +2,7 @@ package io.regent.broker.standby;
 
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SoundBatches;
+import io.regent.broker.log.reader.VerifyingBatchReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -82,7 +82,7 @@ final class LogFollower {
     }
 
     private void add(LogSlice slice) throws IOException {
-        MemoryRecords read = SoundBatches.in(log, slice, ByteBuffer.allocate(slice.sizeInBytes()), false);
+        MemoryRecords read = VerifyingBatchReader.in(log, slice, ByteBuffer.allocate(slice.sizeInBytes()), false);
         slice.requireUntruncated();
         lastRead = Optional.of(slice);
         long from = nextOffset;

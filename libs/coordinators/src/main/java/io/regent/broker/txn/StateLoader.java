@@ -1,8 +1,8 @@
 package io.regent.broker.txn;
 
-import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.broker.standby.CompactedLog;
 import io.regent.broker.standby.LogReplay;
 import io.regent.broker.standby.StandbyLogs;
@@ -182,7 +182,7 @@ final class StateLoader implements AutoCloseable {
         }
 
         private void add(RecordBatch batch) {
-            records += LogScan.forEachRecord(batch, entry -> take(entry, partition, ids));
+            records += SequentialLogReader.forEachRecord(batch, entry -> take(entry, partition, ids));
         }
 
         private void awaitRepair() {

@@ -14,7 +14,7 @@ import io.regent.broker.group.convert.GroupErrors;
 import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.group.message.Kafka4Error;
 import io.regent.broker.group.settings.GroupKeys;
-import io.regent.broker.log.LogScan;
+import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.common.Blocking;
 import io.regent.kafka4.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
@@ -627,7 +627,7 @@ class ModernGroupsTest {
 
     private List<CoordinatorRecord> log() throws IOException {
         List<CoordinatorRecord> all = new ArrayList<>();
-        new LogScan(groups::log, 1 << 20)
+        new SequentialLogReader(groups::log, 1 << 20)
                 .next()
                 .records()
                 .forEach(each -> all.add(new GroupCoordinatorRecordSerde().deserialize(each.key(), each.value())));

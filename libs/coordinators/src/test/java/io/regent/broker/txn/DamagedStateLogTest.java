@@ -3,8 +3,8 @@ package io.regent.broker.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.FailingReads;
-import io.regent.broker.log.RangeRecheck;
 import io.regent.broker.log.SpoiledBatch;
+import io.regent.broker.log.repair.RangeRecheck;
 import io.regent.broker.standby.LogReplay;
 import io.regent.broker.standby.StandbyFixture;
 import java.nio.file.Files;

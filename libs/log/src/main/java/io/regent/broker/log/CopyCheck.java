@@ -36,7 +36,7 @@ public final class CopyCheck {
     }
 
     /** Notes that the whole log has just been scanned. */
-    synchronized void scanned() {
+    public synchronized void scanned() {
         isScanning = false;
     }
 }

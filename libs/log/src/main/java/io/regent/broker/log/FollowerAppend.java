@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.batch.UnexpectedAppendOffsetException;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;

@@ -5,6 +5,7 @@ import io.regent.broker.log.batch.CheckedRecords;
 import io.regent.broker.log.batch.DecompressionBuffers;
 import io.regent.broker.log.batch.FetchedRecordsSplitter;
 import io.regent.broker.log.batch.IndexRoom;
+import io.regent.broker.log.batch.UnexpectedAppendOffsetException;
 import io.regent.broker.log.batch.UnreadableRecords;
 import io.regent.broker.log.batch.UsualBatch;
 import io.regent.broker.log.disk.DiskFullException;

@@ -8,6 +8,7 @@ import io.regent.broker.log.disk.FileShortage;
 import io.regent.broker.log.disk.KernelThread;
 import io.regent.broker.log.disk.PacedWrites;
 import io.regent.broker.log.disk.PendingWrites;
+import io.regent.broker.log.tail.TailCache;
 import io.regent.common.ExpiryClock;
 import java.io.File;
 import java.io.IOException;
@@ -157,7 +158,7 @@ public record LogEnvironment(
     /**
      * Runs work that reads files and decompresses nothing: an IOException that Kafka's classes wrapped is a disk error.
      */
-    static <T> T readingFiles(DiskWork<T> work) throws IOException {
+    public static <T> T readingFiles(DiskWork<T> work) throws IOException {
         try {
             return work.run();
         } catch (ApiException e) {

@@ -96,7 +96,7 @@ final class LogEpochs extends LeaderEpochFileCache {
 
     /**
      * Whether the epoch falls in this range of offsets, as after ZooKeeper was restored from a backup. Until such
-     * records are flushed, {@link SegmentRecovery} may mistake them for truncated ones.
+     * records are flushed, {@code SegmentRecovery} may mistake them for truncated ones.
      */
     boolean fallsWithin(long fromOffset, long endOffset) {
         long offset = fallOffset;

@@ -92,14 +92,14 @@ public final class LogProducers {
     }
 
     /** Whether the last replay has skipped no damage. */
-    boolean isComplete() {
+    public boolean isComplete() {
         synchronized (lock) {
             return producers.isComplete();
         }
     }
 
     /** Whether transactions of this age are open only because the last replay has skipped their markers. */
-    boolean hasMissedMarkers(long ageMs) {
+    public boolean hasMissedMarkers(long ageMs) {
         return !isComplete() && producers.isLate(ageMs);
     }
 

@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 
 /**
- * The files of one log that {@link OverlappingSegments} has set aside, such as {@code outdated-bytes-100}. The number
- * is the base offset of the later of the two segments. No broker reads these files, and only retention or an operator
- * removes them. Any thread may call it. A log without such a file costs no I/O.
+ * The files of one log that {@code SegmentOverlapResolver} has set aside, such as {@code outdated-bytes-100}. The
+ * number is the base offset of the later of the two segments. No broker reads these files, and only retention or an
+ * operator removes them. Any thread may call it. A log without such a file costs no I/O.
  */
 public final class OutdatedBytes {
     private static final HealthFinding.Kind SET_ASIDE = new HealthFinding.Kind(
@@ -38,7 +38,7 @@ public final class OutdatedBytes {
     }
 
     /** Returns a name that no file has yet. A second file for the same offset ends in {@code .2}. */
-    static Path unusedFile(File dir, long baseOffset) {
+    public static Path unusedFile(File dir, long baseOffset) {
         Path file = dir.toPath().resolve(PREFIX + baseOffset);
         for (int number = 2; Files.exists(file); number++) {
             file = dir.toPath().resolve(PREFIX + baseOffset + "." + number);

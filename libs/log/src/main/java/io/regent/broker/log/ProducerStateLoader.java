@@ -1,10 +1,10 @@
 package io.regent.broker.log;
 
-import io.regent.broker.log.segment.CutEnd;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.log.segment.IndexEnds;
 import io.regent.broker.log.segment.OffsetLookup;
 import io.regent.broker.log.segment.SegmentWalk;
+import io.regent.broker.log.segment.TruncatedTailDetector;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.util.HashSet;
@@ -140,7 +140,7 @@ final class ProducerStateLoader {
             }
         }
         if (walk.nextOffset() < lookup.extent().endOffset() && lookup.extent().endOffset() <= lastOffset) {
-            CutEnd.find(lookup.source(), lookup.extent(), IndexEnds.of(segment), walk.nextOffset())
+            TruncatedTailDetector.find(lookup.source(), lookup.extent(), IndexEnds.of(segment), walk.nextOffset())
                     .ifPresent(producers::skip);
         }
     }

@@ -4,6 +4,7 @@ import static org.apache.kafka.storage.internals.log.LogFileUtils.DELETED_FILE_S
 
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.log.segment.OffsetLookup;
+import io.regent.broker.log.segment.SegmentOpener;
 import io.regent.broker.log.segment.SegmentWalk;
 import io.regent.common.Invariant;
 import java.io.File;

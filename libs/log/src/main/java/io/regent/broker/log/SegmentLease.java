@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.apache.kafka.storage.internals.log.LogSegment;
 
 /**
- * A segment of an open log, held for work that is too long for the log's lock. The holder reads without the lock, and
+ * Holds a segment of an open log for work that is too long for the log's lock. The holder reads without the lock, and
  * then {@linkplain #commit commits} its result under it, provided that the segment is unchanged. Used by one thread.
  *
  * <p>A lease ends when any part of the log is truncated, compacted or repaired, when the segment is deleted or gets new

@@ -130,16 +130,16 @@ public final class TombstoneState {
         return true;
     }
 
-    /** Whether a {@link LogScan} is open, which may have read a value and not yet its tombstone. */
+    /** Whether a {@code SequentialLogReader} is open, which may have read a value and not yet its tombstone. */
     public boolean isScanned() {
         return scans.get() > 0;
     }
 
-    void beginScan() {
+    public void beginScan() {
         scans.incrementAndGet();
     }
 
-    void endScan() {
+    public void endScan() {
         scans.decrementAndGet();
     }
 

@@ -19,8 +19,8 @@ import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 
 /**
- * The parts of a log while recovery works on them, before they become a {@link PartitionLog} with a lock. It is all
- * that recovery knows of this package. One thread owns it, and nothing else may touch the directory meanwhile.
+ * Holds the parts of a log while recovery works on them, before they become a {@link PartitionLog} with a lock. It is
+ * all that recovery knows of this package. One thread owns it, and nothing else may touch the directory meanwhile.
  */
 public final class UnopenedLog {
     /**

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.regent.broker.log.batch.AppendFailure;
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

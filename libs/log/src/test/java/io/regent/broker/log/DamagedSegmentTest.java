@@ -2,9 +2,10 @@ package io.regent.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.log.LogLoader.Checkpoints;
 import io.regent.broker.log.power.InMemory;
+import io.regent.broker.log.recovery.LogLoader.Checkpoints;
 import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.SegmentTruncation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,6 +15,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.batch.BatchChecks;
 import io.regent.broker.log.batch.RecordHeapLimit;
+import io.regent.broker.log.reader.SequentialLogReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -174,7 +175,7 @@ class DecompressedRecordsTest {
                 zeros(MAGIC_VALUE_V2, 1, LIMIT), EPOCH, AppendOrigin.COORDINATOR, VerificationGuard.SENTINEL);
 
         assertThat(log.logEndOffset()).isEqualTo(2);
-        assertThat(LogScan.forEachRecord(
+        assertThat(SequentialLogReader.forEachRecord(
                         large.firstBatch(),
                         record -> assertThat(record.valueSize()).isEqualTo(LIMIT)))
                 .isOne();
@@ -194,7 +195,8 @@ class DecompressedRecordsTest {
     void aScanFailsAtAStoredRecordWithAFalseSizeWithoutAllocatingIt(byte magic) {
         MemoryRecords stored = FalseSizes.batch(magic, CompressionType.GZIP, DECLARED_BYTES);
 
-        assertThat(allocatedBy(() -> assertThatThrownBy(() -> LogScan.forEachRecord(stored.firstBatch(), record -> {}))
+        assertThat(allocatedBy(() -> assertThatThrownBy(
+                                () -> SequentialLogReader.forEachRecord(stored.firstBatch(), record -> {}))
                         .isInstanceOf(InvalidRecordException.class)))
                 .isLessThan(LITTLE);
     }

@@ -10,6 +10,7 @@ import io.regent.broker.log.disk.PacedWrites;
 import io.regent.broker.log.files.CheckedLines;
 import io.regent.broker.log.files.LogListing;
 import io.regent.broker.log.files.MetadataFiles;
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

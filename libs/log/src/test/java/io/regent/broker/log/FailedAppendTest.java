@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

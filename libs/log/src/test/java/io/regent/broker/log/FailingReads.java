@@ -51,12 +51,12 @@ public final class FailingReads extends FileChannel {
         fail(0, 0);
     }
 
-    int failures() {
+    public int failures() {
         return failures.get();
     }
 
     /** The number of writes in place. */
-    int writes() {
+    public int writes() {
         return writes.get();
     }
 

@@ -3,6 +3,7 @@ package io.regent.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.ClassPath;
+import io.regent.broker.log.recovery.LogLoader;
 import io.regent.testing.InvariantCheck;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.LogAppendInfo;
@@ -31,23 +33,24 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 public final class LogFixture {
     public static final long START_MS = 1_700_000_000_000L;
     public static final int EPOCH = 5;
+    public static final long EPOCH_WRITE_DELAY_MS = EpochCheckpoint.DELAY_MS;
 
-    final FakeTime time = new FakeTime(START_MS);
-    final FakeScheduler scheduler = new FakeScheduler(time);
-    final LogDirFailureChannel failures;
-    final LogEnvironment environment;
-    final File dir;
+    public final FakeTime time = new FakeTime(START_MS);
+    public final FakeScheduler scheduler = new FakeScheduler(time);
+    public final LogDirFailureChannel failures;
+    public final LogEnvironment environment;
+    public final File dir;
 
-    LogFixture(Path logDir) {
+    public LogFixture(Path logDir) {
         this(logDir, new LogDirFailureChannel(4));
     }
 
-    LogFixture(Path logDir, LogDirFailureChannel failures) {
+    public LogFixture(Path logDir, LogDirFailureChannel failures) {
         this(logDir, failures, false);
     }
 
     /** A log that accepts transactional records only with a guard, as brokers do. */
-    static LogFixture verifyingTransactions(Path logDir) {
+    public static LogFixture verifyingTransactions(Path logDir) {
         return new LogFixture(logDir, new LogDirFailureChannel(4), true);
     }
 
@@ -83,7 +86,7 @@ public final class LogFixture {
         };
     }
 
-    static LogConfig config(String... keysAndValues) {
+    public static LogConfig config(String... keysAndValues) {
         Properties overrides = new Properties();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             overrides.setProperty(keysAndValues[i], keysAndValues[i + 1]);
@@ -91,11 +94,11 @@ public final class LogFixture {
         return LogConfig.fromProps(Map.of(), overrides);
     }
 
-    PartitionLog open(LogConfig config) {
+    public PartitionLog open(LogConfig config) {
         return open(config, LogLoader.Checkpoints.NEW_LOG);
     }
 
-    PartitionLog open(LogConfig config, LogLoader.Checkpoints origin) {
+    public PartitionLog open(LogConfig config, LogLoader.Checkpoints origin) {
         try {
             return LogLoader.open(dir, config, origin, environment, Optional.empty());
         } catch (IOException e) {
@@ -111,7 +114,7 @@ public final class LogFixture {
         return new SimpleRecord(timestamp, bytes(key), bytes(value));
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -164,7 +167,17 @@ public final class LogFixture {
 
     /** Closes the active segment and starts a new one at the log end. */
     public static void roll(PartitionLog log) {
-        log.store().status().onDisk("rolling a segment", () -> log.maintenance().roll(OptionalLong.empty()));
+        rollAt(log, log.logEndOffset());
+    }
+
+    /** Closes the active segment and starts a new one at an offset, which may leave a gap. */
+    public static void rollAt(PartitionLog log, long offset) {
+        log.store().status().onDisk("rolling a segment", () -> log.maintenance().roll(OptionalLong.of(offset)));
+    }
+
+    /** Writes the leader epochs of a log now. */
+    public static void flush(LeaderEpochFileCache epochs) throws IOException {
+        ((LogEpochs) epochs).flushPending();
     }
 
     /** Sets the log start without any check, as only a bug could. */

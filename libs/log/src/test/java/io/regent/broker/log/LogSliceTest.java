@@ -3,6 +3,7 @@ package io.regent.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.log.tail.RecentAppends;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -11,7 +11,9 @@ import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.log.batch.UnexpectedAppendOffsetException;
 import io.regent.broker.log.disk.DiskTask;
+import io.regent.broker.log.recovery.LogLoader;
 import io.regent.common.Invariant;
 import io.regent.testing.Violates;
 import java.io.File;

@@ -6,6 +6,7 @@ import static io.regent.broker.log.LogFixture.idempotent;
 import static io.regent.broker.log.LogFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

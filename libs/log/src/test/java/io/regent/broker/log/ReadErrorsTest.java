@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
+import io.regent.broker.log.repair.RangeDiscard;
+import io.regent.broker.log.repair.RangeRecheck;
+import io.regent.broker.log.scrub.LogScrubber;
 import io.regent.broker.log.segment.DamagedRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -120,7 +123,7 @@ class ReadErrorsTest {
     @Test
     void whatTheScanCouldNotReadForAMomentIsServedAfterASecondReading() throws IOException {
         disk.fail(BAD_PAGE, BAD_PAGE + 3L * BATCH_BYTES);
-        LogInspection.run(own.log(), 0, Long.MAX_VALUE, bytes -> {});
+        LogScrubber.run(own.log(), 0, Long.MAX_VALUE, bytes -> {});
         assertThat(RangeRecheck.confirms(own.log(), onlyRange())).isTrue();
         assertThat(onlyRange().offsets()).isEqualTo("6-13");
 

@@ -1,6 +1,9 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.recovery.LogLoader;
+import io.regent.broker.log.repair.RangeRepair;
 import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.segment.SegmentTruncation;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +22,7 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** A log that a test fills with stamped batches, damages, and uses as the source of another log's repair. */
 public final class RepairableLog implements RangeRepair.Source, AutoCloseable {
-    final LogFixture fixture;
+    public final LogFixture fixture;
     private final LogConfig config;
     private final LogEnvironment environment;
     private PartitionLog log;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.RepeatedReads.Reading;
 import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.tail.RecentAppends;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,6 +9,7 @@ import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.files.ResumePointFile;
+import io.regent.broker.log.recovery.LogLoader;
 import io.regent.broker.log.segment.DamagedRange;
 import java.io.File;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static io.regent.broker.log.RepairableLog.pair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.log.repair.RangeRepair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.recovery.LogLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

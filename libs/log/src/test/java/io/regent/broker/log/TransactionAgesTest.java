@@ -7,6 +7,7 @@ import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.File;
 import java.nio.file.Path;
 import org.apache.kafka.common.compress.Compression;

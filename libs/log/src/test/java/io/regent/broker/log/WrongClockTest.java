@@ -5,6 +5,7 @@ import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.broker.log.recovery.LogLoader;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import io.regent.admin.common.Units;
 import io.regent.admin.output.Document;
-import io.regent.broker.log.LogScan;
 import io.regent.broker.log.batch.UnreadableRecords;
+import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.broker.log.verify.StoredLogVerifier;
 import io.regent.broker.log.verify.StoredSegment;
 import java.io.IOException;
@@ -91,7 +91,7 @@ final class SegmentDump {
         if (batch.isControlBatch()) {
             dumpMarkers(batch, isPrinted);
         } else if (isPrinted && options.records()) {
-            LogScan.forEachRecord(batch, this::print);
+            SequentialLogReader.forEachRecord(batch, this::print);
         }
     }
 

@@ -2,12 +2,12 @@ package io.regent.broker.log.cleaner;
 
 import com.google.common.base.Suppliers;
 import io.regent.broker.log.DamagedRecordsException;
-import io.regent.broker.log.LogInspection;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentFiles;
-import io.regent.broker.log.SoundBatches;
 import io.regent.broker.log.batch.DecompressionBuffers;
 import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.reader.VerifyingBatchReader;
+import io.regent.broker.log.scrub.LogScrubber;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -160,7 +160,7 @@ final class LogCompaction {
         }
     }
 
-    private MemoryRecords read(SoundBatches batches) throws IOException {
+    private MemoryRecords read(VerifyingBatchReader batches) throws IOException {
         checkWanted.run();
         MemoryRecords records = batches.read(input);
         resources.throttle().accept(records.sizeInBytes());
@@ -179,11 +179,11 @@ final class LogCompaction {
             resources.throttle().accept(bytes);
         };
         AtomicLong verifiedTo = new AtomicLong();
-        LogInspection.run(
+        LogScrubber.run(
                 log,
                 firstOffset,
                 candidate.firstUncleanable(),
-                new LogInspection.Reading(false, false, throttle, verifiedTo::set));
+                new LogScrubber.Reading(false, false, throttle, verifiedTo::set));
         if (candidate.isOutdated() || !log.store().changes().isUnchangedSince(changes)) {
             throw new OutdatedException();
         }
@@ -324,7 +324,7 @@ final class LogCompaction {
             throws IOException {
         boolean fits = soFar.fits();
         boolean differs = soFar.differs();
-        SoundBatches batches = SoundBatches.of(log, source, source.baseOffset());
+        VerifyingBatchReader batches = VerifyingBatchReader.of(log, source, source.baseOffset());
         MemoryRecords records = read(batches);
         while (records.sizeInBytes() > 0) {
             output.clear();
@@ -362,7 +362,11 @@ final class LogCompaction {
     }
 
     private void append(
-            LogSegment destination, long maxOffset, MemoryRecords retained, LogSegment source, SoundBatches rest)
+            LogSegment destination,
+            long maxOffset,
+            MemoryRecords retained,
+            LogSegment source,
+            VerifyingBatchReader rest)
             throws IOException {
         try {
             destination.append(maxOffset, retained);

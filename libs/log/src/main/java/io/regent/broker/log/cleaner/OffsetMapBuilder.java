@@ -1,8 +1,8 @@
 package io.regent.broker.log.cleaner;
 
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SoundBatches;
 import io.regent.broker.log.batch.StoredRecords;
+import io.regent.broker.log.reader.VerifyingBatchReader;
 import java.io.IOException;
 import java.security.DigestException;
 import java.util.List;
@@ -27,7 +27,7 @@ final class OffsetMapBuilder {
 
     /** Reads the next batches at the pace of the pass. */
     interface Chunks {
-        MemoryRecords read(SoundBatches batches) throws IOException;
+        MemoryRecords read(VerifyingBatchReader batches) throws IOException;
     }
 
     OffsetMapBuilder(
@@ -67,7 +67,7 @@ final class OffsetMapBuilder {
             map.updateLatestOffset(segmentEnd - 1);
             return true;
         }
-        SoundBatches batches = SoundBatches.of(candidate.log(), segment, candidate.firstDirty());
+        VerifyingBatchReader batches = VerifyingBatchReader.of(candidate.log(), segment, candidate.firstDirty());
         for (MemoryRecords records = chunks.read(batches); records.sizeInBytes() > 0; records = chunks.read(batches)) {
             for (RecordBatch batch : records.batches()) {
                 lastBatches.note(batch);

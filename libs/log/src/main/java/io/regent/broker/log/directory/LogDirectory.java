@@ -1,8 +1,8 @@
 package io.regent.broker.log.directory;
 
-import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 
 /**
- * What the checkpoints of a log directory say about its logs, as evidence for a {@link StoredLogVerifier}. It changes
+ * What the checkpoints of a log directory say about its logs, as evidence for a {@code StoredLogVerifier}. It changes
  * no file, and takes no lock. Read it before the logs, since a running broker raises the offsets. Used by one thread.
  */
 public final class RecordedOffsets {

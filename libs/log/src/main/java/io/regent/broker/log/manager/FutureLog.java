@@ -6,8 +6,8 @@ import io.regent.broker.log.FollowerAppend;
 import io.regent.broker.log.LogMaintenance;
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.log.PartitionLog;
-import io.regent.broker.log.SoundBatches;
 import io.regent.broker.log.TombstoneState;
+import io.regent.broker.log.reader.VerifyingBatchReader;
 import io.regent.broker.log.segment.DamagedRange;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -151,7 +151,7 @@ public final class FutureLog {
                     .status()
                     .onDisk(
                             "copying",
-                            () -> SoundBatches.in(from, slice, ByteBuffer.allocate(slice.sizeInBytes()), true));
+                            () -> VerifyingBatchReader.in(from, slice, ByteBuffer.allocate(slice.sizeInBytes()), true));
         }
         return MemoryRecords.EMPTY;
     }

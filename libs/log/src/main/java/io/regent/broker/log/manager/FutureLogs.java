@@ -1,10 +1,10 @@
 package io.regent.broker.log.manager;
 
 import io.regent.broker.log.LogEnvironment;
-import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.directory.LogDirectory;
 import io.regent.broker.log.files.LogDirNames;
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Collection;

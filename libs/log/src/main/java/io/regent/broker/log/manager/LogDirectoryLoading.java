@@ -1,13 +1,13 @@
 package io.regent.broker.log.manager;
 
 import io.regent.broker.log.LogEnvironment;
-import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.directory.CleanShutdown;
 import io.regent.broker.log.directory.LogDirectory;
 import io.regent.broker.log.directory.LogProgress;
 import io.regent.broker.log.disk.FileShortage;
 import io.regent.broker.log.files.LogDirNames;
+import io.regent.broker.log.recovery.LogLoader;
 import io.regent.common.LogSummary;
 import io.regent.metadata.RegistrationTag;
 import java.io.File;

@@ -1,7 +1,6 @@
 package io.regent.broker.log.manager;
 
 import io.regent.broker.log.LogEnvironment;
-import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.LogMaintenance;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.ProducerBudget;
@@ -15,6 +14,7 @@ import io.regent.broker.log.directory.LogDirectory;
 import io.regent.broker.log.disk.FileShortage;
 import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.broker.log.files.LogDirNames;
+import io.regent.broker.log.recovery.LogLoader;
 import io.regent.common.ExpiryClock;
 import io.regent.common.Invariant;
 import io.regent.common.LogSummary;

@@ -15,7 +15,8 @@ import org.apache.kafka.common.record.Records;
  *
  * <p>A batch is sound if its checksum is right, and its offsets lie between those of its neighbours. Behind damage, the
  * walk continues where the damaged batch says that it ends, or else at the first position that has a sound batch which
- * another header follows. {@link EpochCheck} judges leader epochs, and {@link CutEnd} a file that ends too early.
+ * another header follows. {@link EpochCheck} judges leader epochs, and {@link TruncatedTailDetector} a file that ends
+ * too early.
  */
 public final class SegmentWalk {
     /** Reads a file as {@link java.nio.channels.FileChannel#read(ByteBuffer, long)} does. */
@@ -23,7 +24,7 @@ public final class SegmentWalk {
     public interface Source {
         int read(ByteBuffer target, long position) throws IOException;
 
-        /** Returns the first part between two positions for which a {@link TolerantSource} has given zeros. */
+        /** Returns the first part between two positions for which a {@link BadSectorReader} has given zeros. */
         default Optional<Unreadable> unreadableIn(int position, int endPosition) {
             return Optional.empty();
         }

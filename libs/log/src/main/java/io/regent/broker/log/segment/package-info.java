@@ -1,5 +1,7 @@
 /**
- * This package reads the batches of a single segment, and reads, writes and flushes its indexes without mapping them.
- * Begin with {@code SegmentWalk} and {@code IndexEnds}.
+ * This package works on a single segment: it opens and truncates it, tells its sound batches from damage, and reads,
+ * builds and flushes its indexes.
+ *
+ * <p>Begin with {@code SegmentWalk}, which says what a valid batch is, and {@code IndexBuilder}.
  */
 package io.regent.broker.log.segment;

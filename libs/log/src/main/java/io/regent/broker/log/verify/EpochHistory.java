@@ -12,7 +12,7 @@ import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 
 /**
- * Compares the leader epochs of a whole log with its checkpoint, where {@link EpochCheck} cannot blame a single batch.
+ * Compares the leader epochs of a whole log with its checkpoint, where {@code EpochCheck} cannot blame a single batch.
  * After a restore of ZooKeeper the epochs fall, and the checkpoint drops the higher ones, so a fall excuses any
  * disagreement. Used once, by one thread.
  */

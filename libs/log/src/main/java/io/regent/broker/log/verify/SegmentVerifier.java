@@ -1,9 +1,9 @@
 package io.regent.broker.log.verify;
 
-import io.regent.broker.log.segment.CutEnd;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.log.segment.EpochCheck;
 import io.regent.broker.log.segment.SegmentWalk;
+import io.regent.broker.log.segment.TruncatedTailDetector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ public final class SegmentVerifier {
     public List<DamagedRange> finish() throws IOException {
         if (!walk.hasNext()) {
             epochs.finish().ifPresent(this::keep);
-            Optional<DamagedRange> cut = CutEnd.find(source, extent, indexes.ends(), nextOffset);
+            Optional<DamagedRange> cut = TruncatedTailDetector.find(source, extent, indexes.ends(), nextOffset);
             if (cut.isPresent()) {
                 add(cut.get());
             }

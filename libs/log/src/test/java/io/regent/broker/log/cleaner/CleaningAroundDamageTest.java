@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.broker.log.DamagedRecordsException;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
-import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpoiledBatch;
 import io.regent.broker.log.SpoiledBatch.Flaw;
 import io.regent.broker.log.manager.ManagedLogs;
+import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.broker.log.segment.DamagedRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -310,7 +310,7 @@ class CleaningAroundDamageTest {
 
     private List<String> readable() throws IOException {
         List<String> found = new ArrayList<>();
-        try (LogScan scan = new LogScan(() -> log, 1)) {
+        try (SequentialLogReader scan = new SequentialLogReader(() -> log, 1)) {
             while (scan.nextOffset() < log.logEndOffset()) {
                 try {
                     RecordBatch batch = scan.next().firstBatch();

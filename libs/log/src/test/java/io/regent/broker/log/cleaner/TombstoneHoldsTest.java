@@ -7,12 +7,12 @@ import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
-import io.regent.broker.log.LogScan;
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.FutureLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
+import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.metadata.znode.ClusterIdZnode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -316,7 +316,7 @@ class TombstoneHoldsTest {
     void aScanHoldsUntilItIsClosed() throws IOException {
         Replica only = new Replica();
         only.write("a", "1");
-        try (LogScan scan = new LogScan(() -> only.log, 1)) {
+        try (SequentialLogReader scan = new SequentialLogReader(() -> only.log, 1)) {
             scan.next();
             only.write("a", null);
             only.expire();

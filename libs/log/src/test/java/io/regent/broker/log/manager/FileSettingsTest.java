@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.FollowerAppend;
 import io.regent.broker.log.LogFixture;
-import io.regent.broker.log.LogScan;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.TestSegment;
+import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -343,7 +343,7 @@ class FileSettingsTest {
     /** As the coordinators read. */
     private void verifyScan(PartitionLog log) throws IOException {
         Map<Long, Entry> found = new TreeMap<>();
-        LogScan scan = new LogScan(() -> log, 1 + random.nextInt(2000));
+        SequentialLogReader scan = new SequentialLogReader(() -> log, 1 + random.nextInt(2000));
         for (MemoryRecords read = scan.next(); read.sizeInBytes() > 0; read = scan.next()) {
             for (RecordBatch batch : read.batches()) {
                 for (Record record : batch) {

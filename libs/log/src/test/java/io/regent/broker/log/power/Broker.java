@@ -7,7 +7,6 @@ import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
-import io.regent.broker.log.LogLoader;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
@@ -62,7 +61,7 @@ final class Broker {
                 FakeClocks.of(time::milliseconds),
                 scheduler,
                 LogFixture.silent());
-        Logger loader = (Logger) LoggerFactory.getLogger(LogLoader.class);
+        Logger loader = (Logger) LoggerFactory.getLogger("io.regent.broker.log.LogLoader");
         ListAppender<ILoggingEvent> events = new ListAppender<>();
         events.start();
         loader.addAppender(events);

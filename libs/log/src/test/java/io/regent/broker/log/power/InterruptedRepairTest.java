@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
 import io.regent.broker.log.LogFixture;
-import io.regent.broker.log.RangeDiscard;
-import io.regent.broker.log.RangeRepair;
 import io.regent.broker.log.RepairableLog;
+import io.regent.broker.log.repair.RangeDiscard;
+import io.regent.broker.log.repair.RangeRepair;
 import io.regent.broker.log.segment.DamagedRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;

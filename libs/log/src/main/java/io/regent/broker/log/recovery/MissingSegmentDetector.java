@@ -1,0 +1,69 @@
+package io.regent.broker.log.recovery;
+
+import io.regent.broker.log.SegmentFiles;
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.segment.IndexEnds;
+import io.regent.broker.log.segment.SegmentWalk;
+import io.regent.broker.log.segment.TruncatedTailDetector;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.apache.kafka.storage.internals.log.LogFileUtils;
+
+/**
+ * Finds a closed segment whose indexes have outlived its records, and puts an empty file in its place. Its offsets then
+ * count as damaged. Otherwise they would be a silent gap, or raise the log start of every replica.
+ *
+ * <p>Used once for each log, before {@link SwapRecovery} removes the files that show a deletion.
+ */
+final class MissingSegmentDetector {
+    private MissingSegmentDetector() {}
+
+    /** Returns the base offsets of the files that were created. */
+    static NavigableSet<Long> replaceIn(LogListing listing, LogLoader.Checkpoints stored) throws IOException {
+        List<Long> missing = new ArrayList<>();
+        for (File index : listing.endingIn(LogFileUtils.INDEX_FILE_SUFFIX)) {
+            String log = index.getName().replace(LogFileUtils.INDEX_FILE_SUFFIX, LogFileUtils.LOG_FILE_SUFFIX);
+            if (listing.names().contains(log) || listing.names().contains(log + SegmentFiles.SWAP_SUFFIX)) {
+                continue;
+            }
+            // A finished compaction leaves a deleted segment of the same name, with its own index.
+            boolean isHalfDeleted = listing.names().contains(log + LogFileUtils.DELETED_FILE_SUFFIX)
+                    && !listing.names().contains(index.getName() + LogFileUtils.DELETED_FILE_SUFFIX);
+            if (isHalfDeleted || !listing.endingIn(SegmentFiles.SWAP_SUFFIX).isEmpty()) {
+                // The index goes first, or another crash would leave it without this explanation.
+                Files.deleteIfExists(index.toPath());
+            } else {
+                LogListing.baseOffset(index).ifPresent(missing::add);
+            }
+        }
+        NavigableSet<Long> created = new TreeSet<>();
+        NavigableSet<Long> others = missing.isEmpty() ? created : listing.baseOffsets();
+        for (long base : missing) {
+            if (hadRecords(listing, others, base, stored)) {
+                Files.createFile(LogFileUtils.logFile(listing.dir(), base).toPath());
+                created.add(base);
+            }
+        }
+        return created;
+    }
+
+    private static boolean hadRecords(
+            LogListing listing, NavigableSet<Long> others, long base, LogLoader.Checkpoints stored) throws IOException {
+        Long end = others.higher(base);
+        Long previous = others.lower(base);
+        return end != null
+                && end > stored.logStartOffset()
+                && (previous == null || IndexEnds.of(listing.dir(), previous).lieBelow(base))
+                && TruncatedTailDetector.find(
+                                (target, position) -> -1,
+                                new SegmentWalk.Extent(base, end, 0),
+                                IndexEnds.of(listing.dir(), base),
+                                base)
+                        .isPresent();
+    }
+}

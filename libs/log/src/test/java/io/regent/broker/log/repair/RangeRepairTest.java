@@ -1,0 +1,212 @@
+package io.regent.broker.log.repair;
+
+import static io.regent.broker.log.RepairableLog.pair;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Iterables;
+import io.regent.broker.log.LogFixture;
+import io.regent.broker.log.RepairableLog;
+import io.regent.broker.log.segment.DamagedRange;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Iterator;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RangeRepairTest {
+    private static final int EPOCH_BYTE = 15;
+    private static final int CHECKED_BYTE = 40;
+
+    @AutoClose
+    private RepairableLog own;
+
+    @AutoClose
+    private RepairableLog other;
+
+    @BeforeEach
+    void open(@TempDir Path root) {
+        own = new RepairableLog(root.resolve("own"));
+        other = new RepairableLog(root.resolve("other"));
+    }
+
+    private void fillBoth(int valueBytes) {
+        own.fill(offset -> pair(offset, 5, valueBytes));
+        other.fill(offset -> pair(offset, 5, valueBytes));
+    }
+
+    private void assertRepaired() throws IOException {
+        DamagedRange range = Iterables.getOnlyElement(own.findDamage());
+        Path file = own.fileOf(range.segment());
+        FileTime modified = FileTime.fromMillis(LogFixture.START_MS);
+        Files.setLastModifiedTime(file, modified);
+        own.log().damage().takeScanRequest();
+
+        assertThat(RangeRepair.attempt(own.log(), range, other)).isTrue();
+
+        assertThat(Files.mismatch(file, other.fileOf(range.segment()))).isEqualTo(-1);
+        assertThat(Files.getLastModifiedTime(file)).isEqualTo(modified);
+        assertThat(own.log().damage().takeScanRequest()).isPresent();
+        assertThat(own.findDamage()).isEmpty();
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(24);
+    }
+
+    private void assertRefused(RangeRepair.Source source, String reason) throws IOException {
+        DamagedRange range = Iterables.getOnlyElement(own.findDamage());
+        byte[] before = Files.readAllBytes(own.fileOf(0));
+        assertThatThrownBy(() -> RangeRepair.attempt(own.log(), range, source)).hasMessageContaining(reason);
+        assertThat(own.fileOf(0)).hasBinaryContent(before);
+        assertThat(own.log().damage().ranges()).containsExactly(range);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,40", "6,7", "6,9", "6,15", "6,16", "18,15", "18,40", "22,40"})
+    void aFlippedBitIsRepairedAndTheOldBytesAreKept(long offset, int distance) throws IOException {
+        fillBoth(10);
+        own.flip(offset, distance);
+        assertRepaired();
+        byte[] old = Utils.toArray(pair(offset, 5, 10).buffer());
+        old[distance] ^= 8;
+        assertThat(own.fileOf(0).resolveSibling("repaired-bytes-" + offset + "-" + (offset + 1)))
+                .hasBinaryContent(old);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,0,true", "2,30,true", "2,30,false", "20,30,false"})
+    void aCutFileGetsItsEndBack(long offset, int distance, boolean restarts) throws IOException {
+        fillBoth(70_000);
+        own.cut(offset, distance);
+        if (restarts) {
+            own.restart();
+        }
+        assertRepaired();
+    }
+
+    @ParameterizedTest
+    @ValueSource(bytes = {0, 1})
+    void aCompressedBatchOfAnOldFormatIsRepaired(byte magic) throws IOException {
+        SimpleRecord record = LogFixture.record("k", "v");
+        for (RepairableLog each : List.of(own, other)) {
+            each.fill(offset -> MemoryRecords.withRecords(
+                    magic, offset, Compression.gzip().build(), TimestampType.CREATE_TIME, record, record));
+        }
+        own.flip(6, CHECKED_BYTE);
+        assertRepaired();
+    }
+
+    @Test
+    void aRangeAcrossTheLogStartIsRepairedFromThereOn() throws IOException {
+        fillBoth(10);
+        own.flip(4, CHECKED_BYTE);
+        own.flip(6, CHECKED_BYTE);
+        for (RepairableLog each : List.of(own, other)) {
+            each.log().maybeIncrementLogStartOffset(7, LogStartOffsetIncrementReason.ClientRecordDeletion);
+        }
+        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other);
+        assertThat(own.findDamage()).isEmpty();
+        assertThat(LogFixture.values(own.log(), 7)).hasSize(17);
+    }
+
+    @Test
+    void batchesThatDoNotFitAreNotWritten() throws IOException {
+        fillBoth(10);
+        own.flip(6, CHECKED_BYTE);
+        other.flip(6, CHECKED_BYTE + 1);
+        assertRefused(other, "damaged too");
+        assertRefused((offset, bytes) -> pair(6, 5, 9), "another length");
+        assertRefused((offset, bytes) -> pair(6, 5, 11), "another length");
+        assertRefused((offset, bytes) -> pair(8, 5, 10), "another length");
+        assertRefused((offset, bytes) -> pair(7, 5, 10), "other offsets");
+        assertRefused((offset, bytes) -> pair(6, 4, 10), "other leader epochs");
+        assertRefused((offset, bytes) -> MemoryRecords.EMPTY, "no records");
+    }
+
+    @Test
+    void aBatchThatCompactionHasRemovedDoesNotTakeThePlaceOfOneOfTheSameLength() throws IOException {
+        other.fill(offset -> pair(offset, 5, 10));
+        own.fill(offset -> offset == 4 ? MemoryRecords.EMPTY : pair(offset, 5, 10));
+        own.flip(6, CHECKED_BYTE);
+        assertRefused(other, "another length");
+    }
+
+    @Test
+    void aFileIsNotExtendedIfEitherReplicaMayBeCompacted() throws IOException {
+        fillBoth(10);
+        own.cut(6, 30);
+        own.restart();
+        assertRefused((offset, bytes) -> pair(offset == 18 ? 20 : offset, 5, 10), "compaction");
+        own.log().updateConfig(LogFixture.config("cleanup.policy", "compact,delete"));
+        assertRefused(other, "compaction");
+    }
+
+    @Test
+    void aFileIsNotExtendedIntoTheReserve() throws IOException {
+        fillBoth(10);
+        own.cut(6, 30);
+        own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});
+        assertRefused(other, "no room");
+    }
+
+    @Test
+    void aFullDiskIsRepairedByFetchingTwiceUnlessTheSourceChanges() throws IOException {
+        fillBoth(10);
+        own.flip(6, CHECKED_BYTE);
+        own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});
+        Iterator<MemoryRecords> responses =
+                List.of(pair(6, 5, 10), pair(8, 5, 10)).iterator();
+        assertRefused((offset, bytes) -> responses.next(), "its copy has changed");
+        assertRepaired();
+    }
+
+    @Test
+    void nothingIsWrittenAfterATruncationOrAboveTheHighWatermark() throws IOException {
+        fillBoth(10);
+        own.flip(6, CHECKED_BYTE);
+        assertRefused(
+                (offset, bytes) -> {
+                    own.log().truncateTo(22);
+                    return other.fetch(offset, bytes);
+                },
+                "changed meanwhile");
+        own.log().updateHighWatermark(6);
+        assertRefused(other, "not committed");
+    }
+
+    @Test
+    void anOddEpochThatTheOtherReplicaHasTooIsNotNotedAgain() throws IOException {
+        fillBoth(10);
+        own.flip(6, EPOCH_BYTE);
+        other.flip(6, EPOCH_BYTE);
+        assertThat(RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other))
+                .isFalse();
+        assertThat(own.findDamage()).isEmpty();
+        assertThat(own.fileOf(0)).hasSameBinaryContentAs(other.fileOf(0));
+    }
+
+    @Test
+    void theOldestKeptBytesMakeRoom() throws IOException {
+        fillBoth(10);
+        Path full = own.fileOf(0).resolveSibling("repaired-bytes-0-1");
+        try (RandomAccessFile file = new RandomAccessFile(full.toFile(), "rw")) {
+            file.setLength(16 << 20);
+        }
+        own.flip(6, CHECKED_BYTE);
+        assertRepaired();
+        assertThat(full).doesNotExist();
+    }
+}

@@ -3,7 +3,7 @@ package io.regent.broker.api.controller;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
-import io.regent.broker.replica.ShortageTags;
+import io.regent.broker.replica.ConditionTags;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ControllerResponse.AlteredPartition;
@@ -76,7 +76,7 @@ public record AlterPartitionHandler(LocalController controller) implements Reque
                 Replicas.of(isr),
                 LeaderRecovery.of(partition.leaderRecoveryState()),
                 brokerEpochs,
-                ShortageTags.SUCCESSORS.in(partition).orElse(Replicas.of()));
+                ConditionTags.SUCCESSORS.in(partition).orElse(Replicas.of()));
     }
 
     private static AlterPartitionResponseData response(ControllerResponse.PartitionsAltered reply) {

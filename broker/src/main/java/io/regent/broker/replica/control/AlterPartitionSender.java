@@ -5,7 +5,7 @@ import com.google.common.primitives.Ints;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.replica.AlterPartitionChannel;
-import io.regent.broker.replica.ShortageTags;
+import io.regent.broker.replica.ConditionTags;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -155,7 +155,7 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
                         .map(member ->
                                 new BrokerState().setBrokerId(member.brokerId()).setBrokerEpoch(member.brokerEpoch()))
                         .toList());
-        return ShortageTags.SUCCESSORS.addIf(
+        return ConditionTags.SUCCESSORS.addIf(
                 !proposal.successors().isEmpty(), data, Ints.toArray(proposal.successors()));
     }
 

@@ -1,6 +1,6 @@
 package io.regent.broker.replica.fetcher;
 
-import io.regent.broker.replica.ShortageTags;
+import io.regent.broker.replica.ConditionTags;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -194,10 +194,10 @@ final class FollowerSession {
                 || !topics.getLast().topic().equals(name.topic())) {
             topics.add(new FetchTopic().setTopicId(name.topicId()).setTopic(name.topic()));
         }
-        FetchPartition tagged = ShortageTags.SHORT.addIf(position.isShort(), new FetchPartition());
+        FetchPartition tagged = ConditionTags.SHORT.addIf(position.isShort(), new FetchPartition());
         topics.getLast()
                 .partitions()
-                .add(ShortageTags.DAMAGED
+                .add(ConditionTags.DAMAGED
                         .addIf(position.isDamaged(), tagged)
                         .setPartition(name.partition())
                         .setCurrentLeaderEpoch(position.leaderEpoch())

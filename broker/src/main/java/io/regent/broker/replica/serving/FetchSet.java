@@ -2,10 +2,10 @@ package io.regent.broker.replica.serving;
 
 import io.regent.broker.log.LogSlice;
 import io.regent.broker.log.RepeatedReads;
+import io.regent.broker.replica.ConditionTags;
 import io.regent.broker.replica.IdleSpell;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionReader;
-import io.regent.broker.replica.ShortageTags;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -203,8 +203,8 @@ public final class FetchSet {
                 named.partitionMaxBytes(),
                 epoch(named.currentLeaderEpoch()),
                 epoch(named.lastFetchedEpoch()));
-        slot.isShort = ShortageTags.SHORT.in(named).isPresent();
-        slot.isDamaged = ShortageTags.DAMAGED.in(named).isPresent();
+        slot.isShort = ConditionTags.SHORT.in(named).isPresent();
+        slot.isDamaged = ConditionTags.DAMAGED.in(named).isPresent();
         due.mark(slot);
     }
 
@@ -333,7 +333,7 @@ public final class FetchSet {
             FetchReader.Read read = fetches.reader.read(params, slot.id, wanted, limits, nowMs, idle);
             if (params.isFromFollower() && read.view() != null) {
                 boolean needed = read.view().partition().reportStorage(params.replicaId, slot.isShort, slot.isDamaged);
-                ShortageTags.NEEDED.addIf(needed, read.data());
+                ConditionTags.NEEDED.addIf(needed, read.data());
             }
             slot.take(read, params);
             bytes += slot.bytes();

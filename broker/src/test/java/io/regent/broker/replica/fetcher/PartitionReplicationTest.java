@@ -18,9 +18,9 @@ import io.regent.broker.client.BlockingSender;
 import io.regent.broker.log.LogMaintenance;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.replica.ConditionTags;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.Rejoin.Progress;
-import io.regent.broker.replica.ShortageTags;
 import io.regent.broker.replica.control.PeerServer;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.common.LogSummary;
@@ -318,7 +318,7 @@ class PartitionReplicationTest {
         var topic = session.nextRequest(FollowerSession.LAST_VERSION_WITH_NAMES)
                 .topics()
                 .getFirst();
-        return ShortageTags.DAMAGED.in(topic.partitions().getFirst()).isPresent();
+        return ConditionTags.DAMAGED.in(topic.partitions().getFirst()).isPresent();
     }
 
     @Test

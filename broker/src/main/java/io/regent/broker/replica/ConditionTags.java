@@ -7,10 +7,10 @@ import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
- * The tagged fields about one partition's disk space and damage. Brokers and controllers that do not know a tag ignore
- * it.
+ * Writes and reads the tagged fields about the condition of one replica: a shortage of disk space, or damage. Brokers
+ * and controllers that do not know a tag ignore it.
  */
-public enum ShortageTags {
+public enum ConditionTags {
     /** In a Fetch request: the follower's disk is short of space. */
     SHORT(20_300),
     /** In its response: the ISR cannot spare the follower, and producers wait, so it should copy what is left. */
@@ -23,7 +23,7 @@ public enum ShortageTags {
 
     private final int tag;
 
-    ShortageTags(int tag) {
+    ConditionTags(int tag) {
         this.tag = tag;
     }
 

@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import io.regent.metadata.RegentTag;
 import io.regent.metadata.Replicas;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -8,22 +9,17 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Writes and reads the tagged fields about the condition of one replica: a shortage of disk space, or damage. Brokers
- * and controllers that do not know a tag ignore it.
+ * and controllers that do not know a tag ignore it. {@link RegentTag} gives the meaning of each.
  */
 public enum ConditionTags {
-    /** In a Fetch request: the follower's disk is short of space. */
-    SHORT(20_300),
-    /** In its response: the ISR cannot spare the follower, and producers wait, so it should copy what is left. */
-    NEEDED(20_301),
-    /** In AlterPartition, with an unchanged ISR: the leader resigns in favour of one of these brokers. */
-    SUCCESSORS(20_302),
+    SHORT(RegentTag.FOLLOWER_SHORT),
+    NEEDED(RegentTag.FOLLOWER_NEEDED),
+    SUCCESSORS(RegentTag.SUCCESSOR_BROKERS),
+    DAMAGED(RegentTag.FOLLOWER_DAMAGED);
 
-    /** In a Fetch request: the follower's log is damaged. */
-    DAMAGED(20_303);
+    private final RegentTag tag;
 
-    private final int tag;
-
-    ConditionTags(int tag) {
+    ConditionTags(RegentTag tag) {
         this.tag = tag;
     }
 
@@ -31,7 +27,7 @@ public enum ConditionTags {
         if (condition) {
             ByteBuffer data = ByteBuffer.allocate(brokerIds.length * Integer.BYTES);
             data.asIntBuffer().put(brokerIds);
-            partition.unknownTaggedFields().add(new RawTaggedField(tag, data.array()));
+            partition.unknownTaggedFields().add(new RawTaggedField(tag.number(), data.array()));
         }
         return partition;
     }
@@ -39,7 +35,7 @@ public enum ConditionTags {
     /** Returns the field's broker ids, if the field is present. */
     public Optional<Replicas> in(Message partition) {
         for (RawTaggedField field : partition.unknownTaggedFields()) {
-            if (field.tag() == tag) {
+            if (field.tag() == tag.number()) {
                 int[] ids = new int[field.size() / Integer.BYTES];
                 ByteBuffer.wrap(field.data()).asIntBuffer().get(ids);
                 return Optional.of(Replicas.of(ids));

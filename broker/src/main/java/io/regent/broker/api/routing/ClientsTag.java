@@ -1,5 +1,9 @@
 package io.regent.broker.api.routing;
 
+import static io.regent.metadata.RegentTag.CLIENTS_DENIED;
+import static io.regent.metadata.RegentTag.CLIENTS_LISTING;
+import static io.regent.metadata.RegentTag.CLIENTS_STALLED;
+
 import io.regent.broker.network.usage.ClientIdentity;
 import io.regent.broker.network.usage.ClientReport;
 import io.regent.broker.network.usage.ClientReport.Listing;
@@ -27,9 +31,6 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 public final class ClientsTag {
     private static final String SOFTWARE = "regent-clients";
     private static final short FIRST_WITH_TAGS = 3;
-    private static final int TAG_OF_LISTING = 20_500;
-    private static final int TAG_OF_DENIAL = 20_501;
-    private static final int TAG_OF_STALL = 20_502;
 
     private static final Schema TOPIC =
             new Schema(new Field("topic", Type.STRING), new Field("last_use_ms", Type.INT64));
@@ -70,22 +71,22 @@ public final class ClientsTag {
     public static void addTo(ApiVersionsResponseData response, ClientReport report) {
         List<RawTaggedField> fields = response.unknownTaggedFields();
         switch (report) {
-            case Listing listing -> fields.add(TaggedFields.of(TAG_OF_LISTING, encode(listing)));
-            case Missing.DENIED -> fields.add(new RawTaggedField(TAG_OF_DENIAL, new byte[0]));
-            case Missing.STALLED -> fields.add(new RawTaggedField(TAG_OF_STALL, new byte[0]));
+            case Listing listing -> fields.add(TaggedFields.of(CLIENTS_LISTING, encode(listing)));
+            case Missing.DENIED -> fields.add(new RawTaggedField(CLIENTS_DENIED.number(), new byte[0]));
+            case Missing.STALLED -> fields.add(new RawTaggedField(CLIENTS_STALLED.number(), new byte[0]));
             case Missing.UNSUPPORTED -> {}
         }
     }
 
     /** Reads the report. Unprintable characters in its strings are escaped. */
     public static ClientReport in(ApiVersionsResponseData response) {
-        if (TaggedFields.find(response, TAG_OF_DENIAL).isPresent()) {
+        if (TaggedFields.find(response, CLIENTS_DENIED).isPresent()) {
             return Missing.DENIED;
         }
-        if (TaggedFields.find(response, TAG_OF_STALL).isPresent()) {
+        if (TaggedFields.find(response, CLIENTS_STALLED).isPresent()) {
             return Missing.STALLED;
         }
-        return TaggedFields.find(response, TAG_OF_LISTING)
+        return TaggedFields.find(response, CLIENTS_LISTING)
                 .<ClientReport>map(bytes -> listingOf(LISTING.read(ByteBuffer.wrap(bytes))))
                 .orElse(Missing.UNSUPPORTED);
     }

@@ -2,11 +2,20 @@ package io.regent.broker.api.routing;
 
 import static io.regent.broker.api.routing.TaggedFields.strings;
 import static io.regent.broker.api.routing.TaggedFields.structs;
+import static io.regent.metadata.RegentTag.ADMIN_PAGE;
+import static io.regent.metadata.RegentTag.CONTROLLER_OBSTACLES;
+import static io.regent.metadata.RegentTag.HEALTH_DAMAGE;
+import static io.regent.metadata.RegentTag.HEALTH_OBSTACLES;
+import static io.regent.metadata.RegentTag.HEALTH_PROBLEMS;
+import static io.regent.metadata.RegentTag.HEALTH_STALL;
+import static io.regent.metadata.RegentTag.HEALTH_VALUES;
+import static io.regent.metadata.RegentTag.HEALTH_WARNINGS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
 import io.regent.common.Printable;
+import io.regent.metadata.RegentTag;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -28,16 +37,6 @@ import org.apache.kafka.common.protocol.types.Type;
  * release appends to the report.
  */
 final class HealthTags {
-    // Kafka numbers its own tags from 0.
-    private static final int TAG_OF_STALL = 20_000;
-    private static final int TAG_OF_PARTITIONS = 20_001;
-    private static final int TAG_OF_PROBLEMS = 20_002;
-    private static final int TAG_OF_WARNINGS = 20_003;
-    static final int TAG_OF_VALUES = 20_004;
-    private static final int TAG_OF_CONTROLLER_OBSTACLES = 20_005;
-    private static final int TAG_OF_PAGE = 20_006;
-    private static final int TAG_OF_DAMAGE = 20_007;
-
     private static final Type STRINGS = new ArrayOf(Type.STRING);
     private static final Schema FINDING = new Schema(
             new Field("code", Type.STRING),
@@ -76,20 +75,20 @@ final class HealthTags {
                 .set("short_replicas", replicas);
         response.unknownTaggedFields()
                 .addAll(List.of(
-                        asLines(report.stalled() ? TAG_OF_STALL : TAG_OF_PARTITIONS, report.obstacles()),
-                        asLines(TAG_OF_PROBLEMS, report.problems()),
-                        asLines(TAG_OF_WARNINGS, report.warnings()),
-                        TaggedFields.of(TAG_OF_VALUES, values)));
+                        asLines(report.stalled() ? HEALTH_STALL : HEALTH_OBSTACLES, report.obstacles()),
+                        asLines(HEALTH_PROBLEMS, report.problems()),
+                        asLines(HEALTH_WARNINGS, report.warnings()),
+                        TaggedFields.of(HEALTH_VALUES, values)));
         report.controllerObstacles()
                 .ifPresent(codes -> response.unknownTaggedFields()
                         .add(new RawTaggedField(
-                                TAG_OF_CONTROLLER_OBSTACLES,
+                                CONTROLLER_OBSTACLES.number(),
                                 String.join("\n", codes).getBytes(UTF_8))));
         report.page()
-                .ifPresent(url ->
-                        response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_PAGE, url.getBytes(UTF_8))));
+                .ifPresent(url -> response.unknownTaggedFields()
+                        .add(new RawTaggedField(ADMIN_PAGE.number(), url.getBytes(UTF_8))));
         if (!report.damaged().isEmpty()) {
-            response.unknownTaggedFields().add(TaggedFields.of(TAG_OF_DAMAGE, encodeDamage(report.damaged())));
+            response.unknownTaggedFields().add(TaggedFields.of(HEALTH_DAMAGE, encodeDamage(report.damaged())));
         }
     }
 
@@ -106,7 +105,7 @@ final class HealthTags {
     }
 
     private static List<DamagedReplica> readDamage(ApiVersionsResponseData response) {
-        return TaggedFields.find(response, TAG_OF_DAMAGE).stream()
+        return TaggedFields.find(response, HEALTH_DAMAGE).stream()
                 .flatMap(bytes -> structs(DAMAGE.read(ByteBuffer.wrap(bytes)), "replicas"))
                 .map(each -> new DamagedReplica(
                         each.getInt("broker"),
@@ -118,21 +117,21 @@ final class HealthTags {
 
     static boolean areIn(ApiVersionsResponseData response) {
         return response.unknownTaggedFields().stream()
-                .anyMatch(field -> field.tag() >= TAG_OF_STALL && field.tag() <= TAG_OF_VALUES);
+                .anyMatch(field -> field.tag() >= HEALTH_STALL.number() && field.tag() <= HEALTH_VALUES.number());
     }
 
     static HealthReport read(ApiVersionsResponseData response) {
         return readFindings(response)
                 .withDamaged(readDamage(response))
-                .withPage(TaggedFields.find(response, TAG_OF_PAGE).map(url -> new String(url, UTF_8)));
+                .withPage(TaggedFields.find(response, ADMIN_PAGE).map(url -> new String(url, UTF_8)));
     }
 
     private static HealthReport readFindings(ApiVersionsResponseData response) {
-        boolean stalled = !ofLines(response, TAG_OF_STALL).isEmpty();
-        Optional<byte[]> bytes = TaggedFields.find(response, TAG_OF_VALUES);
+        boolean stalled = !ofLines(response, HEALTH_STALL).isEmpty();
+        Optional<byte[]> bytes = TaggedFields.find(response, HEALTH_VALUES);
         if (bytes.isEmpty()) {
-            return new HealthReport(stalled, ofLines(response, stalled ? TAG_OF_STALL : TAG_OF_PARTITIONS))
-                    .with(ofLines(response, TAG_OF_PROBLEMS), ofLines(response, TAG_OF_WARNINGS));
+            return new HealthReport(stalled, ofLines(response, stalled ? HEALTH_STALL : HEALTH_OBSTACLES))
+                    .with(ofLines(response, HEALTH_PROBLEMS), ofLines(response, HEALTH_WARNINGS));
         }
         Struct values = REPORT.read(ByteBuffer.wrap(bytes.get()));
         var replicas = structs(values, "short_replicas")
@@ -141,7 +140,7 @@ final class HealthTags {
         return new HealthReport(stalled, decode(values, "obstacles"))
                 .with(decode(values, "problems"), decode(values, "warnings"))
                 .withSpace(new ReplicaSpace(values.getBoolean("all_short"), replicas))
-                .withControllerObstacles(TaggedFields.find(response, TAG_OF_CONTROLLER_OBSTACLES)
+                .withControllerObstacles(TaggedFields.find(response, CONTROLLER_OBSTACLES)
                         .map(codes -> new String(codes, UTF_8).lines().toList()));
     }
 
@@ -167,12 +166,13 @@ final class HealthTags {
                 .toList();
     }
 
-    private static RawTaggedField asLines(int tag, List<HealthFinding> findings) {
+    private static RawTaggedField asLines(RegentTag tag, List<HealthFinding> findings) {
         return new RawTaggedField(
-                tag, String.join("\n", HealthFinding.sentences(findings)).getBytes(UTF_8));
+                tag.number(),
+                String.join("\n", HealthFinding.sentences(findings)).getBytes(UTF_8));
     }
 
-    private static List<HealthFinding> ofLines(ApiVersionsResponseData response, int tag) {
+    private static List<HealthFinding> ofLines(ApiVersionsResponseData response, RegentTag tag) {
         return TaggedFields.find(response, tag).stream()
                 .flatMap(bytes -> new String(bytes, UTF_8).lines())
                 .map(line -> HealthFinding.UNCLASSIFIED.of(Printable.of(line)))

@@ -1,6 +1,7 @@
 package io.regent.broker.api.routing;
 
 import io.regent.common.Printable;
+import io.regent.metadata.RegentTag;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -14,15 +15,15 @@ import org.apache.kafka.common.protocol.types.Struct;
 final class TaggedFields {
     private TaggedFields() {}
 
-    static RawTaggedField of(int tag, Struct values) {
+    static RawTaggedField of(RegentTag tag, Struct values) {
         ByteBuffer bytes = ByteBuffer.allocate(values.sizeOf());
         values.writeTo(bytes);
-        return new RawTaggedField(tag, bytes.array());
+        return new RawTaggedField(tag.number(), bytes.array());
     }
 
-    static Optional<byte[]> find(ApiVersionsResponseData response, int tag) {
+    static Optional<byte[]> find(ApiVersionsResponseData response, RegentTag tag) {
         return response.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == tag)
+                .filter(field -> field.tag() == tag.number())
                 .map(RawTaggedField::data)
                 .findFirst();
     }

@@ -1,5 +1,7 @@
 package io.regent.broker.api.routing;
 
+import static io.regent.metadata.RegentTag.TIME_OF_DAY;
+
 import com.google.common.primitives.Longs;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -15,9 +17,6 @@ public final class TimeOfDayTag {
     private static final String SOFTWARE = "regent-clock";
     private static final short FIRST_WITH_TAGS = 3;
 
-    /** The tags of {@link HealthReport} begin at 20,000. */
-    private static final int TAG = 20_100;
-
     private TimeOfDayTag() {}
 
     public static ApiVersionsRequest.Builder request() {
@@ -32,12 +31,12 @@ public final class TimeOfDayTag {
     }
 
     static void addTo(ApiVersionsResponseData response, long timeMs) {
-        response.unknownTaggedFields().add(new RawTaggedField(TAG, Longs.toByteArray(timeMs)));
+        response.unknownTaggedFields().add(new RawTaggedField(TIME_OF_DAY.number(), Longs.toByteArray(timeMs)));
     }
 
     public static Optional<Long> in(ApiVersionsResponseData response) {
         return response.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TAG && field.size() == Long.BYTES)
+                .filter(field -> field.tag() == TIME_OF_DAY.number() && field.size() == Long.BYTES)
                 .map(field -> Longs.fromByteArray(field.data()))
                 .findFirst();
     }

@@ -1,5 +1,6 @@
 package io.regent.broker.api.routing;
 
+import static io.regent.metadata.RegentTag.NODE_VERSION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.regent.common.Printable;
@@ -9,17 +10,15 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** The version of Regent that a node runs, which it adds to its response to {@link HealthReport#request}. */
 public final class VersionTag {
-    /** Tags must ascend, and this one follows those of {@link HealthTags}. */
-    private static final int TAG = 20_099;
-
     private VersionTag() {}
 
+    /** Adds the version. Call this after {@link HealthTags#write}, because tags must ascend. */
     public static void addTo(ApiVersionsResponseData response, String version) {
-        response.unknownTaggedFields().add(new RawTaggedField(TAG, version.getBytes(UTF_8)));
+        response.unknownTaggedFields().add(new RawTaggedField(NODE_VERSION.number(), version.getBytes(UTF_8)));
     }
 
     /** Returns the version. Kafka's brokers send none, and neither do those of Regent 1.1.0 and older. */
     public static Optional<String> in(ApiVersionsResponseData response) {
-        return TaggedFields.find(response, TAG).map(bytes -> Printable.of(new String(bytes, UTF_8)));
+        return TaggedFields.find(response, NODE_VERSION).map(bytes -> Printable.of(new String(bytes, UTF_8)));
     }
 }

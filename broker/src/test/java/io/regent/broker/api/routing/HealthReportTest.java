@@ -10,6 +10,7 @@ import io.regent.broker.budget.RecentCreators;
 import io.regent.broker.network.Access;
 import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
+import io.regent.metadata.RegentTag;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,7 @@ class HealthReportTest {
                 .isEqualTo(new HealthReport(false, List.of(obstacle.withTopics(List.of("orders"))))
                         .withSpace(new ReplicaSpace(false, Set.of(orders))));
         // The remaining fields are all that Regent 1.0.0 writes and reads.
-        response.unknownTaggedFields().removeIf(field -> field.tag() == HealthTags.TAG_OF_VALUES);
+        response.unknownTaggedFields().removeIf(field -> field.tag() == RegentTag.HEALTH_VALUES.number());
         assertThat(HealthReport.in(response))
                 .isEqualTo(new HealthReport(false, List.of(UNCLASSIFIED.of("broker 1 is blocked (topic orders)"))));
     }

@@ -1,10 +1,14 @@
 package io.regent.controller.link.transport;
 
+import static io.regent.metadata.RegentTag.HANDOVER_QUESTION;
+import static io.regent.metadata.RegentTag.HANDOVER_SUPPORT;
+
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.port.HandoverQuestion.Readiness;
 import io.regent.controller.port.HandoverQuestion.Successor;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.RegentTag;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -36,9 +40,6 @@ import org.apache.kafka.common.requests.StopReplicaResponse;
  * <p>The controller adds an empty field to its ApiVersions request, which a broker returns if it knows the question.
  */
 public final class HandoverTags {
-
-    private static final int SUPPORT = 20_400;
-    private static final int QUESTION = 20_401;
     private static final short STOP_REPLICA_VERSION = 3;
 
     /** The position of each value is its code on the wire. */
@@ -64,11 +65,11 @@ public final class HandoverTags {
 
     /** Marks an ApiVersions request or response of version 3 or later: its sender knows the question. */
     public static void addSupportTo(Message apiVersions) {
-        apiVersions.unknownTaggedFields().add(new RawTaggedField(SUPPORT, new byte[0]));
+        apiVersions.unknownTaggedFields().add(new RawTaggedField(HANDOVER_SUPPORT.number(), new byte[0]));
     }
 
     public static boolean showsSupport(Message apiVersions) {
-        return field(apiVersions, SUPPORT).isPresent();
+        return field(apiVersions, HANDOVER_SUPPORT).isPresent();
     }
 
     public static Body request(Term term, long brokerEpoch, HandoverQuestion question) {
@@ -87,7 +88,7 @@ public final class HandoverTags {
                 .setControllerId(term.controllerId())
                 .setControllerEpoch(term.epoch())
                 .setBrokerEpoch(brokerEpoch);
-        request.unknownTaggedFields().add(new RawTaggedField(QUESTION, bytes.array()));
+        request.unknownTaggedFields().add(new RawTaggedField(HANDOVER_QUESTION.number(), bytes.array()));
         return Body.of(request, STOP_REPLICA_VERSION);
     }
 
@@ -104,7 +105,7 @@ public final class HandoverTags {
      * @throws InvalidRequestException if the question cannot be parsed
      */
     public static Optional<HandoverQuestion> questionIn(StopReplicaRequest request) {
-        return field(request.data(), QUESTION)
+        return field(request.data(), HANDOVER_QUESTION)
                 .map(ByteBuffer::wrap)
                 .map(bytes -> new HandoverQuestion(
                         read(
@@ -134,13 +135,14 @@ public final class HandoverTags {
         question.successors()
                 .forEach((id, successor) -> codes.put((byte) CODES.indexOf(readiness.apply(id, successor))));
         StopReplicaResponseData response = new StopReplicaResponseData();
-        response.unknownTaggedFields().add(new RawTaggedField(QUESTION, codes.array()));
+        response.unknownTaggedFields().add(new RawTaggedField(HANDOVER_QUESTION.number(), codes.array()));
         return new StopReplicaResponse(response);
     }
 
     /** Returns the leader's report, without unknown codes. It is empty if the broker has refused the question. */
     public static Map<PartitionId, Readiness> reportIn(StopReplicaResponse response, HandoverQuestion question) {
-        ByteBuffer codes = ByteBuffer.wrap(field(response.data(), QUESTION).orElse(new byte[0]));
+        ByteBuffer codes =
+                ByteBuffer.wrap(field(response.data(), HANDOVER_QUESTION).orElse(new byte[0]));
         Map<PartitionId, Readiness> report = new TreeMap<>();
         if (codes.remaining() == question.successors().size()) {
             for (PartitionId id : question.successors().keySet()) {
@@ -153,9 +155,9 @@ public final class HandoverTags {
         return report;
     }
 
-    private static Optional<byte[]> field(Message message, int tag) {
+    private static Optional<byte[]> field(Message message, RegentTag tag) {
         return message.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == tag)
+                .filter(field -> field.tag() == tag.number())
                 .map(RawTaggedField::data)
                 .findFirst();
     }

@@ -1,5 +1,7 @@
 package io.regent.controller.link.transport;
 
+import static io.regent.metadata.RegentTag.STANDBY_BEHIND;
+
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -16,9 +18,6 @@ public final class StandbyTag {
     private static final String SOFTWARE = "regent-standby";
     private static final short FIRST_WITH_TAGS = 3;
 
-    /** The tags of the health report begin at 20,000, and the time of day has 20,100. */
-    private static final int TAG = 20_200;
-
     private StandbyTag() {}
 
     /** Asks the broker. Called on the connection's event loop. */
@@ -31,7 +30,7 @@ public final class StandbyTag {
         return connection
                 .send(Body.of(request, FIRST_WITH_TAGS))
                 .thenApply(response -> response.as(ApiVersionsResponse.class).data().unknownTaggedFields().stream()
-                        .anyMatch(field -> field.tag() == TAG));
+                        .anyMatch(field -> field.tag() == STANDBY_BEHIND.number()));
     }
 
     public static boolean isWantedBy(ApiVersionsRequestData request) {
@@ -39,6 +38,6 @@ public final class StandbyTag {
     }
 
     public static void addTo(ApiVersionsResponseData response) {
-        response.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+        response.unknownTaggedFields().add(new RawTaggedField(STANDBY_BEHIND.number(), new byte[0]));
     }
 }

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Generates the references of commands, metrics and Regent's keys from the code, and fails if a page differs. With
- * {@code -Ddocs.update=true} it rewrites the pages. The introduction of each page, up to its marker, is written by
- * hand.
+ * Generates the references of commands, metrics, Regent's keys and its tagged fields from the code, and fails if a page
+ * differs. With {@code -Ddocs.update=true} it rewrites the pages. The introduction of each page, up to its marker, is
+ * written by hand.
  */
 class GeneratedReferenceTest {
 
@@ -65,6 +65,12 @@ class GeneratedReferenceTest {
                         .filter(key -> key.name.startsWith("regent."))
                         .sorted(Comparator.comparing(key -> key.name))
                         .map(GeneratedReferenceTest::keySection));
+    }
+
+    @Test
+    void theTableOfTaggedFieldsMatchesTheDefinitionOfEveryTag() throws IOException {
+        Path source = HOME.resolve("metadata-model/src/main/java/io/regent/metadata/RegentTag.java");
+        check("compatibility.md", TagReference.lines(Files.readString(source)));
     }
 
     private static String keySection(ConfigKey key) {

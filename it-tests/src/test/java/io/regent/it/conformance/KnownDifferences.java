@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tables of differences in {@code docs/reference/conformance.md}, and the values that {@code pinned.txt} adds to
- * them. It remembers which rows and values were needed. One thread.
+ * The tables of differences in {@code docs/reference/conformance.md}, and the values that {@code pinned.txt} and
+ * {@link OwnKeys} add to them. It remembers which rows and values were needed. One thread.
  */
 public final class KnownDifferences {
     private static final Pattern QUOTED = Pattern.compile("`([^`]*)`");
@@ -25,7 +25,7 @@ public final class KnownDifferences {
     /** Where, field, Kafka, Regent and the reason. */
     private static final int COLUMNS = 5;
 
-    /** In the column of Regent, for values that are in {@code pinned.txt}. */
+    /** In the column of Regent, for values that come from {@code pinned.txt} or {@link OwnKeys}. */
     private static final String PINNED = "`(pinned)`";
 
     private static final Pattern ANY = glob("*");
@@ -69,6 +69,15 @@ public final class KnownDifferences {
         }
         if (rows.stream().anyMatch(Row::isPinned)) {
             readPins();
+            OwnKeys.expectedWith(ConformanceIT.SETTINGS).forEach(this::pin);
+        }
+    }
+
+    private void pin(OwnKeys.Expected expected) {
+        pins.add(new Row(
+                expected.toString(), glob(OwnKeys.CASES), glob(expected.field()), ANY, expected.value()::equals));
+        if (!expected.isRequired()) {
+            needed.add(pins.getLast());
         }
     }
 

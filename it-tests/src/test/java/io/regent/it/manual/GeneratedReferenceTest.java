@@ -102,7 +102,7 @@ class GeneratedReferenceTest {
             Files.writeString(page, expected);
         }
         assertThat(Files.readString(page))
-                .as("%s is stale. Run this test with -Ddocs.update=true, as CONTRIBUTING.md describes", page)
+                .as("%s is stale. Run bin/generate, as CONTRIBUTING.md describes", page)
                 .isEqualTo(expected);
     }
 }

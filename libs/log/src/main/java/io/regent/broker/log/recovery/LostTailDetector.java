@@ -5,7 +5,6 @@ import io.regent.broker.log.segment.IndexEnds;
 import io.regent.broker.log.segment.SegmentWalk;
 import java.io.File;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +74,7 @@ final class LostTailDetector {
         }
         if (note != null) {
             // This segment is whole, but the file of the one that was rolled after it may be missing.
-            return segment.size() > 0 && notes.containsKey(contents.nextOffset());
+            return contents.nextOffset() > segment.baseOffset() && notes.containsKey(contents.nextOffset());
         }
         return contradicts(segment, indexes, contents) || !mayBeLegalGap(segment, indexes, contents, nextBase);
     }
@@ -132,13 +131,13 @@ final class LostTailDetector {
         return scanned.get(segment.baseOffset());
     }
 
-    /** Reads up to the first damaged batch, at which recovery ends the log. */
+    /** Reads up to the first batch that is not whole. A moved offset is damage, but no sign of a lost tail. */
     private static Contents scan(LogSegment segment, int position) throws IOException {
         Contents found = new Contents(segment.baseOffset(), RecordBatch.NO_TIMESTAMP, false);
         var extent = new SegmentWalk.Extent(segment.baseOffset(), Long.MAX_VALUE, segment.size());
-        SegmentWalk walk = SegmentWalk.toFirstDamage(
-                segment.log().channel()::read, extent, position, segment.baseOffset(), ByteBuffer.allocate(0));
-        while (walk.hasNext() && walk.next() instanceof SegmentWalk.Sound sound) {
+        SegmentWalk walk = new SegmentWalk(segment.log().channel()::read, extent, position, segment.baseOffset());
+        for (var next = walk.nextIgnoringOffsets(); next.isPresent(); next = walk.nextIgnoringOffsets()) {
+            SegmentWalk.Sound sound = next.get();
             found = new Contents(
                     walk.nextOffset(),
                     Math.max(found.maxTimestamp(), sound.header().maxTimestamp()),

@@ -215,14 +215,8 @@ final class SegmentRecovery {
      * Nothing follows the log's last unflushed batch, so that one is rejected if it makes the only gap, and by one high
      * bit. Compaction leaves smaller gaps of that form too often.
      */
-    private void requireUnmoved(BatchHeader batch) throws IOException {
+    private void requireUnmoved(BatchHeader batch, long followingOffset) {
         long stored = batch.firstOffset();
-        long followingOffset = expectedEnd;
-        if (segment.size() - batch.endPosition() >= Long.BYTES) {
-            ByteBuffer offset = ByteBuffer.allocate(Long.BYTES);
-            segment.log().readInto(offset, batch.endPosition());
-            followingOffset = offset.getLong();
-        }
         boolean isUnconfirmed =
                 followingOffset <= nextOffset && batch.endPosition() == segment.size() && nextOffset >= flushedTo;
         boolean seemsFlipped = !hasGaps
@@ -253,7 +247,7 @@ final class SegmentRecovery {
         BatchHeader batch = sound.header();
         requireNoReturn(batch);
         if (batch.firstOffset() > nextOffset) {
-            requireUnmoved(batch);
+            requireUnmoved(batch, sound.followingOffset().orElse(expectedEnd));
         }
         if (batch.lastOffset() - segment.baseOffset() > Integer.MAX_VALUE) {
             throw new LogSegmentOffsetOverflowException(segment, batch.lastOffset());

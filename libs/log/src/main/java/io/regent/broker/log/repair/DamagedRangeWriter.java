@@ -54,6 +54,14 @@ final class DamagedRangeWriter {
         }
     }
 
+    /** Runs a task under the log's lock, provided that the segment is unchanged and the range still known. */
+    void commit(DiskTask task) throws IOException {
+        lease.commit(() -> {
+            requireKnown();
+            task.run();
+        });
+    }
+
     SegmentLease lease() {
         return lease;
     }
@@ -125,8 +133,7 @@ final class DamagedRangeWriter {
     }
 
     private void change(DiskTask write) throws IOException {
-        requireKnown();
-        lease.overwrite(() -> {
+        commit(() -> lease.overwrite(() -> {
             // Records without timestamps expire by this time.
             long modifiedMs = lease.segment().lastModified();
             try {
@@ -134,7 +141,7 @@ final class DamagedRangeWriter {
             } finally {
                 boolean unused = file.file().setLastModified(modifiedMs);
             }
-        });
+        }));
     }
 
     private void flush() {
@@ -156,7 +163,7 @@ final class DamagedRangeWriter {
         if (!range.isUnreadable()) {
             flush();
         }
-        lease.commit(() -> {
+        commit(() -> {
             remaining.forEach(lease::note);
             log.damage().forget(range);
         });

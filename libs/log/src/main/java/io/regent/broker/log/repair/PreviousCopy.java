@@ -1,6 +1,7 @@
 package io.regent.broker.log.repair;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.SegmentLease;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,8 +35,13 @@ public final class PreviousCopy {
         try {
             Utils.delete(unfinished.toFile());
             Files.createDirectory(unfinished);
-            // The lock keeps the cleaner from replacing segments meanwhile.
-            log.lease(Long.MAX_VALUE).commit(() -> link(log, unfinished));
+            // The lock keeps the cleaner from replacing segments meanwhile. Any lease will do, so one that ends is
+            // renewed.
+            while (!log.lease(Long.MAX_VALUE).tryCommit(() -> link(log, unfinished))) {
+                if (!log.store().status().isReadable()) {
+                    throw new SegmentLease.Ended();
+                }
+            }
             Utils.flushDir(unfinished);
             Utils.atomicMoveWithFallback(unfinished, kept);
             LOG.info("Keeping the segments of {} in {} until its new copy is complete", log.topicPartition(), kept);

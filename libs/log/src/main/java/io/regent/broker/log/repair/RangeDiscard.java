@@ -58,8 +58,9 @@ public final class RangeDiscard {
      */
     public static void run(PartitionLog log, DamagedRange range, List<DamagedRange> allowed, Decider decider)
             throws IOException {
+        DamagedRangeWriter site = DamagedRangeWriter.committed(log, range);
         if (!range.losesRecords()) {
-            DamagedRangeWriter.committed(log, range).restamp();
+            site.restamp();
             LOG.warn(
                     "Gave the offsets {} of {} the leader epoch of the checkpoint. No record is lost",
                     range.offsets(),
@@ -67,7 +68,7 @@ public final class RangeDiscard {
             return;
         }
         log.maintenance().rollIfActive(range.segment());
-        DamagedRangeWriter site = DamagedRangeWriter.committed(log, range);
+        site = DamagedRangeWriter.committed(log, range);
         LogSegment segment = site.lease().segment();
         List<DamagedRange> lost = log.damage().lostIn(segment);
         for (DamagedRange other : lost) {
@@ -128,7 +129,7 @@ public final class RangeDiscard {
                 KeptBytes.DISCARDED.keep(site.file(), range);
             }
             DiskTask swap = () -> log.maintenance().replace(List.of(copy), List.of(segment));
-            site.lease().commit(() -> log.store().status().onDisk("giving up damaged records", swap));
+            site.commit(() -> log.store().status().onDisk("giving up damaged records", swap));
         } finally {
             // Once the swap has begun, the next start finishes or undoes it.
             if (copy.hasSuffix(SegmentFiles.CLEANED_SUFFIX)) {

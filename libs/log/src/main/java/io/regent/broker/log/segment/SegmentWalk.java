@@ -3,6 +3,7 @@ package io.regent.broker.log.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -42,8 +43,12 @@ public final class SegmentWalk {
 
     public sealed interface Step permits Sound, DamagedRange {}
 
-    /** A sound batch. Its bytes are valid until the next step. */
-    public record Sound(BatchHeader header, ByteBuffer bytes) implements Step {
+    /**
+     * A sound batch. Its bytes are valid until the next step.
+     *
+     * @param followingOffset if a gap precedes the batch, the offset that is stored behind it, even in a torn header
+     */
+    public record Sound(BatchHeader header, ByteBuffer bytes, OptionalLong followingOffset) implements Step {
 
         public MutableRecordBatch batch() {
             return MemoryRecords.readableRecords(bytes).batchIterator().next();
@@ -123,18 +128,37 @@ public final class SegmentWalk {
             // One of the two has moved. Only a batch that the next one continues without a gap is known to be in place.
             return skipTo(isContinued(overlapped.get()) ? overlapped : behind(overlapped.get()), wrongOffset(batch));
         }
-        position = batch.endPosition();
-        nextOffset = batch.nextOffset();
-        return new Sound(batch, file.slice(batch.position(), batch.size()));
+        return take(batch);
+    }
+
+    /** Takes the next batch if its checksum is right. That shows what was written, even if its offset has moved. */
+    public Optional<Sound> nextIgnoringOffsets() throws IOException {
+        Optional<BatchHeader> header = headerAt(position);
+        return header.isPresent() && hasRightChecksum(header.get())
+                ? Optional.of(take(header.get()))
+                : Optional.empty();
     }
 
     /** Returns the next batch if it is sound by itself, whatever follows it. The walk does not advance. */
     public Optional<Sound> peek() throws IOException {
         Optional<BatchHeader> header = headerAt(position).filter(batch -> liesFrom(nextOffset, batch));
         return header.isPresent() && hasRightChecksum(header.get())
-                ? Optional.of(new Sound(
-                        header.get(), file.slice(position, header.get().size())))
+                ? Optional.of(read(header.get()))
                 : Optional.empty();
+    }
+
+    private Sound take(BatchHeader batch) throws IOException {
+        Sound sound = read(batch);
+        position = batch.endPosition();
+        nextOffset = batch.nextOffset();
+        return sound;
+    }
+
+    private Sound read(BatchHeader batch) throws IOException {
+        OptionalLong following = batch.firstOffset() > nextOffset && extent.size() - batch.endPosition() >= Long.BYTES
+                ? OptionalLong.of(file.slice(batch.endPosition(), Long.BYTES).getLong(0))
+                : OptionalLong.empty();
+        return new Sound(batch, file.slice(batch.position(), batch.size()), following);
     }
 
     private static String wrongOffset(BatchHeader batch) {

@@ -150,7 +150,7 @@ public final class StoredLogVerifier {
 
         /** No neighbour limits the offset of a log's last batch, but other files may say where it belongs. */
         private SegmentWalk.Step unlessMoved(SegmentWalk.Step step) {
-            if (step instanceof SegmentWalk.Sound(BatchHeader batch, var bytes)
+            if (step instanceof SegmentWalk.Sound(BatchHeader batch, var bytes, var unused)
                     && segment.isLast()
                     && !verifier.hasNext()) {
                 long first = verifier.nextOffset();

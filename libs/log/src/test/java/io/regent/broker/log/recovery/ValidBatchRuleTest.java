@@ -22,12 +22,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Recovery ends a log where {@link SegmentWalk} finds damage. The log has one segment, with batches of three records.
- */
+/** Recovery ends a log where {@link SegmentWalk} finds damage. Each batch has three records. */
 class ValidBatchRuleTest {
     private static final SimpleRecord RECORD = LogFixture.record("k", "v");
     private static final int BATCH_BYTES = batchAt(0).sizeInBytes();
@@ -95,6 +94,30 @@ class ValidBatchRuleTest {
         recover(isClean, 27);
 
         assertThat(log.logEndOffset()).isEqualTo(23);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "0, true", "1, false", "1, true"})
+    void aMovedFlushedBatchCostsNoLaterSegment(int moved, boolean hasRollNote) throws IOException {
+        write(LongStream.range(0, 4).map(i -> i == moved ? (3 * i) ^ 64 : 3 * i).toArray());
+        if (hasRollNote) {
+            Files.createFile(file.resolveSibling("%020d.rolled-v1-%d.deleted".formatted(0, 4 * BATCH_BYTES)));
+        }
+        file = LogFileUtils.logFile(fixture.dir, 12).toPath();
+        write(12, 15);
+
+        recover(false, 9);
+
+        assertThat(log.logEndOffset()).isEqualTo(18);
+    }
+
+    @Test
+    void recoveryReadsACompactedSegmentInLargeParts() throws IOException {
+        write(LongStream.range(0, 10_000).map(i -> 7 * i).toArray());
+
+        assertThat(Costs.reads(() -> recover(false, 0))).isLessThan(2_000);
+
+        assertThat(log.sizeInBytes()).isEqualTo(10_000L * BATCH_BYTES);
     }
 
     @Test

@@ -43,6 +43,8 @@ class RestartCostTest {
     @TempDir
     Path temp;
 
+    private boolean isPreallocated;
+
     @Test
     void smallLogs() throws Exception {
         measure(Integer.getInteger("logs", 4_000), 16);
@@ -51,6 +53,17 @@ class RestartCostTest {
     @Test
     void largeLogs() throws Exception {
         measure(8, 500_000_000 / BATCH_BYTES);
+    }
+
+    @Test
+    void oneLargeLog() throws Exception {
+        measure(1, 1_000_000_000 / BATCH_BYTES);
+    }
+
+    @Test
+    void preallocatedLogs() throws Exception {
+        isPreallocated = true;
+        measure(200, 16);
     }
 
     @Test
@@ -79,6 +92,7 @@ class RestartCostTest {
         command.addAll(
                 List.of(System.getProperty("java.home") + "/bin/java", "@../../conf/broker.jvm", "-cp", classPath));
         command.addAll(List.of(Run.class.getName(), temp.resolve("logs").toString(), "" + logs, "" + batches, end));
+        command.add(Boolean.toString(isPreallocated));
         Path output = temp.resolve("output");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -100,8 +114,15 @@ class RestartCostTest {
         public static void main(String[] args) throws IOException {
             KafkaScheduler scheduler = new KafkaScheduler(2);
             scheduler.startup();
-            Map<String, String> config =
-                    Map.of("log.dirs", args[0], "log.cleaner.enable", "false", "log.initial.task.delay.ms", "600000");
+            Map<String, String> config = Map.of(
+                    "log.dirs",
+                    args[0],
+                    "log.cleaner.enable",
+                    "false",
+                    "log.initial.task.delay.ms",
+                    "600000",
+                    "log.preallocate",
+                    args[4]);
             LogManager manager = new LogManager(
                     LogManagerSettings.from(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, config, false)),
                     Time.SYSTEM,

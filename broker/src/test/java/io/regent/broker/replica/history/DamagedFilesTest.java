@@ -1,5 +1,7 @@
 package io.regent.broker.replica.history;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.regent.broker.log.power.InMemory;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * One damaged file costs no record. {@code -Dseed} sets the first {@link DamageTrial}, and {@code -Dseeds} their
@@ -25,6 +29,19 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedFilesTest {
     private static final long FIRST_SEED = Seeds.first(0);
     private static final int SEEDS = Seeds.count(600);
+
+    /**
+     * These rare trials cut a cleaned segment above the recovery point, truncate behind a damaged timestamp, and empty
+     * a transaction index during a read.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {2152, 4841, 5230})
+    void rareInjuriesCostNoRecordEither(long seed, @TempDir(factory = InMemory.class) Path root) throws Exception {
+        try (SharedParts shared = new SharedParts();
+                DamageTrial trial = new DamageTrial(seed, root, shared)) {
+            assertThat(trial.run()).isNotEqualTo(Outcome.OFFLINE);
+        }
+    }
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)

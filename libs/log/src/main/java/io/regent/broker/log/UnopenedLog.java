@@ -47,7 +47,7 @@ public final class UnopenedLog {
     public final ProducerRecovery producers;
     private final SegmentFiles files;
     private final Optional<Uuid> storedTopicId;
-    private final boolean hasStoredEpochs;
+    private final List<EpochEntry> storedEpochs;
     private final LogEpochs epochs;
     private LogListing listing;
 
@@ -60,11 +60,10 @@ public final class UnopenedLog {
         this.config = config;
         this.environment = environment;
         this.storedTopicId = MetadataFiles.readTopicId(listing);
-        List<EpochEntry> storedEpochs = MetadataFiles.readEpochs(listing);
+        this.storedEpochs = MetadataFiles.readEpochs(listing);
         this.topicPartition = LogDirNames.parse(dir);
         this.segments = new LogSegments(topicPartition);
         this.files = new SegmentFiles(environment, segments);
-        this.hasStoredEpochs = !storedEpochs.isEmpty();
         this.epochs = LogEpochs.open(dir, storedEpochs, environment, isClean);
         this.producers = new ProducerRecovery(this, environment, logStartOffset);
     }
@@ -80,6 +79,16 @@ public final class UnopenedLog {
 
     public LeaderEpochFileCache epochs() {
         return epochs;
+    }
+
+    /** Takes up again the stored leader epochs that begin below an offset, for records that recovery cannot read. */
+    public void keepStoredEpochsBelow(long offset) {
+        for (EpochEntry stored : storedEpochs) {
+            if (stored.startOffset < offset
+                    && stored.epoch > epochs.latestEpoch().orElse(-1)) {
+                epochs.assign(stored.epoch, stored.startOffset);
+            }
+        }
     }
 
     /** Notes that the stored leader epochs are on the disk, so that they need no flush. */
@@ -125,7 +134,7 @@ public final class UnopenedLog {
         PartitionLog log = new PartitionLog(environment, store, epochs, state, loaded, storedTopicId);
         log.tombstones().load(listing);
         log.outdatedBytes().load(listing);
-        if (!hasStoredEpochs && loaded.recoveryPoint() > log.logStartOffset()) {
+        if (storedEpochs.isEmpty() && loaded.recoveryPoint() > log.logStartOffset()) {
             log.restoreEpochs();
         }
         if (lacksAbort) {

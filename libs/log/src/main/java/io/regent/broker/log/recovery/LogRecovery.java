@@ -116,7 +116,11 @@ final class LogRecovery {
     /** Recovers a segment in or before which damage may hide a marker. Its transaction index and the snapshots stay. */
     private void recoverAround(LogSegment segment, Optional<Long> nextBase, List<DamagedRange> damage)
             throws IOException {
-        damage.forEach(range -> damaged.add(range.firstOffset()));
+        for (DamagedRange range : damage) {
+            damaged.add(range.firstOffset());
+            // A cleaned segment may lie above the recovery point. Without its epochs, followers would truncate.
+            log.keepStoredEpochsBelow(range.endOffset());
+        }
         if (!damage.isEmpty() && damage.getLast().position() == segment.size()) {
             // Only the present indexes show that the file has lost its end.
             boolean unused = segment.offsetIndexFile().createNewFile();

@@ -20,7 +20,9 @@ public final class SegmentTruncation {
                 return false;
             }
             segment.truncateTo(offset);
-            return true;
+            // A damaged timestamp before the index's last entry would make the next append fail.
+            return segment.readMaxTimestampAndOffsetSoFar().offset
+                    >= segment.timeIndex().lastEntry().offset;
         } catch (KafkaException | IllegalArgumentException | IndexOutOfBoundsException damaged) {
             return false;
         }

@@ -23,6 +23,10 @@ class CachedTopicsTest {
 
     private static final PartitionId SECOND = new PartitionId("orders", 1);
 
+    private static final String WITHOUT_ID = "{\"version\":1,\"partitions\":{\"0\":[1]}}";
+    private static final String ID = "WdYo0njZQ7q8V4Qbzl5IYA";
+    private static final String WITH_ID = "{\"version\":3,\"topic_id\":\"" + ID + "\",\"partitions\":{\"0\":[1]}}";
+
     private long lastId;
     private final BadZnodes badZnodes = new BadZnodes();
     private final CachedTopics cached = new CachedTopics(badZnodes, new DirtyZnodes(), () -> new TopicId(1, ++lastId));
@@ -83,5 +87,43 @@ class CachedTopicsTest {
                 .singleElement()
                 .extracting(ObservedTopic::idBefore, ObservedTopic::newId)
                 .containsExactly(new TopicId(1, 1), new TopicId(1, 2));
+    }
+
+    @Test
+    void aZnodeThatIsRepairedWithoutItsIdGetsThatIdAgain() {
+        readRewritten(1, WITH_ID);
+        readRewritten(1, "garbage");
+        readRewritten(1, "more garbage");
+        assertThat(cached.proposedTopicIds()).isEmpty();
+
+        readRewritten(1, WITHOUT_ID);
+
+        assertThat(cached.proposedTopicIds().get("orders")).hasToString(ID);
+    }
+
+    @Test
+    void aTopicThatReplacesAnInvalidOneGetsAnotherId() {
+        readRewritten(1, WITH_ID);
+        readRewritten(1, "garbage");
+
+        readRewritten(2, WITHOUT_ID);
+
+        assertThat(cached.proposedTopicIds()).containsEntry("orders", new TopicId(1, 2));
+    }
+
+    @Test
+    void aNewTopicThatIsInvalidWhenFirstReadDoesNotGetTheIdOfTheDeletedOne() {
+        readRewritten(1, WITH_ID);
+        readRewritten(2, "garbage");
+
+        readRewritten(2, WITHOUT_ID);
+
+        assertThat(cached.proposedTopicIds()).containsEntry("orders", new TopicId(1, 2));
+    }
+
+    private void readRewritten(long czxid, String data) {
+        Znode znode =
+                new Znode(TopicZnode.path("orders"), data.getBytes(StandardCharsets.UTF_8), 1, czxid, 0, czxid, 0);
+        cached.topicsRead(List.of("orders"), List.of(Optional.of(znode), Optional.empty()), Set.of(), Map.of());
     }
 }

@@ -27,6 +27,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -196,6 +197,11 @@ public final class ClusterClient implements AutoCloseable {
     /** The address of a live broker in a {@link #snapshot}. */
     public static Node node(MetadataSnapshot snapshot, int id) {
         return snapshot.broker(id).flatMap(broker -> broker.node("")).orElseThrow();
+    }
+
+    /** As {@link Contact#topicIds}. */
+    public Map<String, Uuid> topicIds(List<String> topics) {
+        return contact.topicIds(topics);
     }
 
     /** All topics by name, the internal ones last. */

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
@@ -148,6 +150,21 @@ public record Contact(String address, BrokerProbe probe, List<Node> brokers, Opt
     public MetadataResponse metadata(List<String> topics) {
         try {
             return probe.metadata(topics);
+        } catch (IOException e) {
+            throw lost(e);
+        }
+    }
+
+    /** The ids of those topics that have one, by name. {@link #metadata} uses a version that has no ids. */
+    public Map<String, Uuid> topicIds(List<String> topics) {
+        try {
+            return probe
+                    .send(new MetadataRequest.Builder(topics, false), MetadataResponse.class)
+                    .data()
+                    .topics()
+                    .stream()
+                    .filter(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))
+                    .collect(Collectors.toMap(topic -> topic.name(), topic -> topic.topicId()));
         } catch (IOException e) {
             throw lost(e);
         }

@@ -19,15 +19,20 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * One topic as text and as JSON. Pure.
  *
+ * @param id empty if the topic has none, as below protocol version 2.8
  * @param settings empty if they could not be read
  */
 public record TopicReport(
-        TopicMetadata topic, Optional<Config> settings, Function<TopicPartition, Logs.OfPartition> logs) {
+        TopicMetadata topic,
+        Optional<Uuid> id,
+        Optional<Config> settings,
+        Function<TopicPartition, Logs.OfPartition> logs) {
 
     /** Shown even with their defaults, since they decide how long records stay and when writes are refused. */
     private static final Set<String> ALWAYS_SHOWN = Set.of(
@@ -53,7 +58,7 @@ public record TopicReport(
                         Cells.number(log(partition).start(), Cells.UNKNOWN),
                         Cells.number(log(partition).end(), Cells.UNKNOWN)));
         return Cells.paragraphs(Stream.of(
-                List.of(title),
+                List.of(title, "Id: " + id.map(Uuid::toString).orElse("none")),
                 settings.isPresent() ? table.lines() : List.of("The settings are unknown."),
                 partitions.lines()));
     }
@@ -75,6 +80,7 @@ public record TopicReport(
                         entry.name(),
                         ImmutableMap.of("value", Optional.ofNullable(entry.value()), "source", source(entry))));
         return Document.of("name", topic.name())
+                .with("id", id.map(Uuid::toString))
                 .with("internal", topic.isInternal())
                 .with("replicationFactor", topic.replicationFactor())
                 .with("settings", settings.map(known -> described))

@@ -50,14 +50,18 @@ final class TopicDescribeCommand implements Runnable {
                             .filter(topic -> !topic.isInternal())
                             .toList()
                     : names.stream().distinct().map(cluster::topic).toList();
+            var ids = cluster.topicIds(topics.stream().map(TopicMetadata::name).toList());
             var settings = cluster.admin()
                     .describeConfigs(
                             topics.stream().map(TopicDescribeCommand::resource).toList())
                     .values();
             var logs = OffsetReader.logs(cluster, topics);
             List<TopicReport> reports = topics.stream()
-                    .map(topic ->
-                            new TopicReport(topic, awaitSettings(cluster, topic, settings.get(resource(topic))), logs))
+                    .map(topic -> new TopicReport(
+                            topic,
+                            Optional.ofNullable(ids.get(topic.name())),
+                            awaitSettings(cluster, topic, settings.get(resource(topic))),
+                            logs))
                     .toList();
             options.output()
                     .result(

@@ -98,6 +98,8 @@ class ClientCommandsTest {
         assertThat(topic.findValuesAsText("endOffset")).containsExactly("0", "2");
         assertThat(topic.at("/partitions/1/isr")).hasSize(3);
         assertThat(regent.run("topic describe life1").out())
+                .containsPattern("(?m)^Id: [\\w-]{22}$")
+                .contains("Id: " + topic.get("id").asText())
                 .containsPattern("retention.ms +172800000 \\(2 d\\) +topic")
                 .doesNotContain("flush.ms");
         assertThat(regent.run("topic list").out()).containsPattern("life2 +2 +3");

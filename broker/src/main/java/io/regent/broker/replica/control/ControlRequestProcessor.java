@@ -418,7 +418,7 @@ final class ControlRequestProcessor {
         }
         fetchers.remove(found.keySet());
         found.forEach((topicPartition, leaderEpoch) -> {
-            LOG.warn(
+            LOG.info(
                     "{} was reassigned to other brokers in or before leader epoch {}; deleting its local log",
                     topicPartition,
                     leaderEpoch);

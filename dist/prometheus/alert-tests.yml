@@ -306,3 +306,54 @@ tests:
         exp_alerts:
           - exp_labels: {job: kafka, broker: "2", level: warning, range: "orders-0:5-9", severity: warning}
             exp_annotations: {runbook_url: "docs/guide/runbook.md#regentreplicadamaged", summary: "Broker 2 has not repaired the damaged records orders-0:5-9."}
+
+  # An unconfirmed handover raises its alert at once, and for an hour.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_controller_kafkacontroller_unconfirmedhandovercount{job="kafka",instance="host1"}', values: 0x19 2x70}
+      - {series: 'kafka_controller_kafkacontroller_unconfirmedhandovercount{job="kafka",instance="host2"}', values: 0x90}
+    alert_rule_test:
+      - {alertname: RegentUnconfirmedHandovers, eval_time: 19m}
+      - alertname: RegentUnconfirmedHandovers
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: kafka, instance: host1, severity: warning}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentunconfirmedhandovers", summary: "A planned change of leaders may have lost records written with acks=1. The log of host1 names the partitions."}
+      - alertname: RegentUnconfirmedHandovers
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: {job: kafka, instance: host1, severity: warning}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentunconfirmedhandovers", summary: "A planned change of leaders may have lost records written with acks=1. The log of host1 names the partitions."}
+      - {alertname: RegentUnconfirmedHandovers, eval_time: 85m}
+
+  # After a restart, the count reaches its old value again.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_controller_kafkacontroller_unconfirmedhandovercount{job="kafka",instance="host1"}', values: 2x69 _x3 0x6 2x10}
+    alert_rule_test:
+      - {alertname: RegentUnconfirmedHandovers, eval_time: 79m}
+      - alertname: RegentUnconfirmedHandovers
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {job: kafka, instance: host1, severity: warning}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentunconfirmedhandovers", summary: "A planned change of leaders may have lost records written with acks=1. The log of host1 names the partitions."}
+
+  # A quiet day and a failover: host1 restarts, host2 has an old count and misses some scrapes, and host3 is new.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_controller_kafkacontroller_unconfirmedhandovercount{job="kafka",instance="host1"}', values: 3x69 stale _x4 0x20}
+      - {series: 'kafka_controller_kafkacontroller_unconfirmedhandovercount{job="kafka",instance="host2"}', values: 1x9 stale _x10 1x80}
+      - {series: 'kafka_controller_kafkacontroller_unconfirmedhandovercount{job="kafka",instance="host3"}', values: _x75 0x20}
+    alert_rule_test:
+      - {alertname: RegentUnconfirmedHandovers, eval_time: 5m}
+      - {alertname: RegentUnconfirmedHandovers, eval_time: 25m}
+      - {alertname: RegentUnconfirmedHandovers, eval_time: 72m}
+      - {alertname: RegentUnconfirmedHandovers, eval_time: 76m}
+      - {alertname: RegentUnconfirmedHandovers, eval_time: 90m}
+
+  # An unreadable znode has an alert of its own.
+  - interval: 1m
+    input_series:
+      - {series: 'regent_health_findings{job="kafka",instance="host1",code="znode-unreadable"}', values: 1x10}
+    alert_rule_test:
+      - {alertname: RegentHealthFindings, eval_time: 10m}

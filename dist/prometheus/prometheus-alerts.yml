@@ -14,7 +14,7 @@ groups:
 
       # Each code is an alert of its own, so that a lasting finding hides no other. Regent 1.0 exports only the total.
       - alert: RegentHealthFindings
-        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+|(leader|replica)-damaged"} > 0 or (kafka_server_health_findingcount > 0 unless on (job, instance) regent_health_findings)
+        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+|(leader|replica)-damaged|znode-unreadable"} > 0 or (kafka_server_health_findingcount > 0 unless on (job, instance) regent_health_findings)
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -117,6 +117,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has discarded a decision, which is a bug. Report it with the log."
           runbook_url: docs/guide/runbook.md#regentinvaliddecisions
+
+      # Each node counts from 0 since its start, and increase() takes no restart for a rise.
+      - alert: RegentUnconfirmedHandovers
+        expr: increase(kafka_controller_kafkacontroller_unconfirmedhandovercount[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A planned change of leaders may have lost records written with acks=1. The log of {{ $labels.instance }} names the partitions."
+          runbook_url: docs/guide/runbook.md#regentunconfirmedhandovers
 
       - alert: RegentControllerQueue
         expr: kafka_controller_controllerchannelmanager_totalqueuesize > 0

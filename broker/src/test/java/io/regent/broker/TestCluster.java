@@ -1,5 +1,9 @@
 package io.regent.broker;
 
+import com.google.common.net.HostAndPort;
+import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.client.BlockingSender;
+import io.regent.broker.client.OutgoingSecurity;
 import io.regent.testing.TestPorts;
 import java.io.File;
 import java.nio.file.Path;
@@ -11,6 +15,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.util.ServiceUtils;
 
@@ -94,6 +102,21 @@ public final class TestCluster implements AutoCloseable {
 
     public static Admin admin(BrokerServer node) {
         return Admin.create(Map.of("bootstrap.servers", address(node)));
+    }
+
+    /** Requests the report that {@code regent health} gets from this node. */
+    HealthReport health(BrokerServer node) throws Exception {
+        ApiVersionsRequest request = HealthReport.request();
+        HostAndPort address = HostAndPort.fromString(address(node));
+        try (OutgoingSecurity security =
+                        OutgoingSecurity.of(BrokerConfig.fromMap(Map.of("zookeeper.connect", zooKeeperConnect())));
+                BlockingSender sender = new BlockingSender("health", security, 60_000, Time.SYSTEM)) {
+            var response = sender.send(
+                    new Node(1, address.getHost(), address.getPort()),
+                    new ApiVersionsRequest.Builder(request.data(), request.version(), request.version()),
+                    BlockingSender.Interruption.NONE);
+            return HealthReport.in(((ApiVersionsResponse) response.responseBody()).data());
+        }
     }
 
     /** Shuts down what still runs, the last first. */

@@ -3,10 +3,6 @@ package io.regent.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.net.HostAndPort;
-import io.regent.broker.api.routing.HealthReport;
-import io.regent.broker.client.BlockingSender;
-import io.regent.broker.client.OutgoingSecurity;
 import io.regent.common.HealthFinding;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
@@ -24,13 +20,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Time;
 import org.apache.zookeeper.CreateMode;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -188,20 +180,10 @@ class UnappliedSettingsTest {
     }
 
     private List<String> warnings() throws Exception {
-        ApiVersionsRequest request = HealthReport.request();
-        HostAndPort address = HostAndPort.fromString(TestCluster.address(broker));
-        try (OutgoingSecurity security = OutgoingSecurity.of(
-                        BrokerConfig.fromMap(Map.of("zookeeper.connect", cluster.zooKeeperConnect())));
-                BlockingSender sender = new BlockingSender("health", security, 60_000, Time.SYSTEM)) {
-            var response = sender.send(
-                    new Node(1, address.getHost(), address.getPort()),
-                    new ApiVersionsRequest.Builder(request.data(), request.version(), request.version()),
-                    BlockingSender.Interruption.NONE);
-            return HealthReport.in(((ApiVersionsResponse) response.responseBody()).data()).warnings().stream()
-                    .filter(finding -> finding.code().equals("setting-unapplied"))
-                    .map(HealthFinding::sentence)
-                    .toList();
-        }
+        return cluster.health(broker).warnings().stream()
+                .filter(finding -> finding.code().equals("setting-unapplied"))
+                .map(HealthFinding::sentence)
+                .toList();
     }
 
     private static ConditionFactory await() {

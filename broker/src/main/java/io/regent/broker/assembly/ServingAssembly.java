@@ -77,6 +77,7 @@ record ServingAssembly(
         BrokerShortage shortage = apis.shortage();
         findings.warningsFrom(() -> apis.newProducers().warnings(self.name()));
         findings.problemsFrom(control.controller()::incompatibleNodes);
+        findings.warningsFrom(control.controller()::unreadableZnodes);
         findings.problemsFrom(() -> shortage.problems(System.nanoTime()));
         findings.warningsFrom(() -> timeOfDay.warning(self.name()).stream().toList());
         // The configuration of a controller-only node need not have the brokers' replication factors.

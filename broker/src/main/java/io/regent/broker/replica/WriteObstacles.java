@@ -1,5 +1,7 @@
 package io.regent.broker.replica;
 
+import com.google.common.collect.Streams;
+import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.disk.SpaceLevel;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 
 /**
@@ -38,6 +41,13 @@ public record WriteObstacles(
             "replica-tiered",
             "broker {} keeps {} of its replicas offline, because Regent's brokers lack tiered storage; reassign"
                     + " such replicas to Kafka's brokers, or run Kafka on this broker");
+    private static final HealthFinding.Kind OTHER_ID = new HealthFinding.Kind(
+            "topic-id-differs",
+            "broker {} cannot use a log with topic id {}, because the cluster has the id {}; unless the topic was"
+                    + " created anew, write the log's id to the topic's znode");
+
+    /** A wrong restore can change the ids of all topics, so a report names only this many. */
+    private static final int MAX_OTHER_IDS = 10;
 
     private enum Obstacle {
         OFFLINE("replica-offline", "its replica is offline, and still counts as in sync"),
@@ -76,7 +86,7 @@ public record WriteObstacles(
         }
         return Stream.concat(
                         topics.entrySet().stream().map(found -> finding(found.getKey(), found.getValue())),
-                        Stream.concat(violations(), tiered()))
+                        Streams.concat(violations(), tiered(), otherIds()))
                 .toList();
     }
 
@@ -106,6 +116,20 @@ public record WriteObstacles(
         return topics.isEmpty()
                 ? Stream.empty()
                 : Stream.of(TIERED.of(brokerId, topics.size()).withTopics(topics));
+    }
+
+    /** Reports logs in the ISR that have another id than their topic. Outside the ISR, such a log is set aside. */
+    private Stream<HealthFinding> otherIds() {
+        return metadata.current().topics().stream()
+                .filter(topic -> !topic.id().equals(Uuid.ZERO_UUID))
+                .flatMap(topic -> topic.partitions()
+                        .filter(announced -> announced.isr().contains(brokerId))
+                        .map(announced -> new TopicPartition(topic.name(), announced.partition()))
+                        .flatMap(id -> logs.getLog(id).flatMap(PartitionLog::topicId).stream())
+                        .filter(ofLog -> !ofLog.equals(topic.id()))
+                        .map(ofLog -> OTHER_ID.of(brokerId, ofLog, topic.id()).withTopics(List.of(topic.name()))))
+                .distinct()
+                .limit(MAX_OTHER_IDS);
     }
 
     private Optional<Obstacle> of(TopicPartition id, PartitionMetadata announced) {

@@ -268,6 +268,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         return store.incompatibleNodes();
     }
 
+    /** As {@link ZkStore#unreadableZnodes}. */
+    public List<HealthFinding> unreadableZnodes() {
+        return store.unreadableZnodes();
+    }
+
     /** Makes this node a candidate in controller elections. */
     public void start() {
         recorder.start();

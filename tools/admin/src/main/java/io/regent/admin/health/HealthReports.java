@@ -35,7 +35,7 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
 
     /** The codes of the obstacles that neither follow from a broker's failure nor show in the metadata. */
     private static final Set<String> INDEPENDENT =
-            Set.of("writes-lack-space", "writes-lack-time", "invariant-violated", "replica-tiered");
+            Set.of("writes-lack-space", "writes-lack-time", "invariant-violated", "replica-tiered", "topic-id-differs");
 
     public static HealthReports request(Collection<String> addresses, ClientSettings settings, Duration timeout) {
         return new HealthReports(addresses.stream()

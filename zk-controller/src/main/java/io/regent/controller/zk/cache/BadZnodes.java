@@ -1,12 +1,17 @@
 package io.regent.controller.zk.cache;
 
+import io.regent.common.HealthFinding;
 import io.regent.metadata.znode.BadZnodeException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +25,14 @@ public final class BadZnodes {
 
     /** Limits the memory in case ZooKeeper is full of garbage. Further znodes are logged, but not counted. */
     private static final int MAX_REMEMBERED = 10_000;
+
+    /** One tool can break thousands of znodes, so a report has only this many findings. */
+    private static final int MAX_WARNINGS = 10;
+
+    private static final Pattern OF_TOPIC = Pattern.compile("^(/(?:brokers|config)/topics/)([^/]+)");
+    private static final HealthFinding.Kind UNREADABLE = new HealthFinding.Kind(
+            "znode-unreadable",
+            "the controller ignores znode {}, because it cannot be parsed; write valid content to it");
 
     private final Map<String, String> reasons = new ConcurrentHashMap<>();
 
@@ -54,6 +67,23 @@ public final class BadZnodes {
     /** Why each znode cannot be parsed, by path. */
     public SortedMap<String, String> reasons() {
         return new TreeMap<>(reasons);
+    }
+
+    /** Returns warnings that name the znodes. A path has TOPIC for a topic's name, which not every client may see. */
+    public List<HealthFinding> warnings() {
+        SortedMap<String, List<String>> topicsByPath = new TreeMap<>();
+        for (String path : reasons.keySet()) {
+            Matcher ofTopic = OF_TOPIC.matcher(path);
+            List<String> topics =
+                    topicsByPath.computeIfAbsent(ofTopic.replaceFirst("$1TOPIC"), unused -> new ArrayList<>());
+            if (ofTopic.find(0)) {
+                topics.add(ofTopic.group(2));
+            }
+        }
+        return topicsByPath.entrySet().stream()
+                .limit(MAX_WARNINGS)
+                .map(found -> UNREADABLE.of(found.getKey()).withTopics(found.getValue()))
+                .toList();
     }
 
     public int count() {

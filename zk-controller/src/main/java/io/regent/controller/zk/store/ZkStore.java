@@ -492,6 +492,11 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         return watches.incompatible().describe();
     }
 
+    /** Warnings about the znodes that cannot be parsed. Any thread may call it. */
+    public List<HealthFinding> unreadableZnodes() {
+        return badZnodes.warnings();
+    }
+
     private void resumeWatchesWhenIdle() {
         Committer writer = committer;
         if (writer != null && writer.isIdle() && topicCache.watchesArePaused()) {

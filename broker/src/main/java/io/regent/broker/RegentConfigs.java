@@ -196,7 +196,7 @@ public final class RegentConfigs {
     public static final String HANDOVER_HOLD_ENABLE_CONFIG = DynamicKeys.HANDOVER_HOLD_ENABLE;
     private static final String HANDOVER_HOLD_ENABLE_DOC =
             "Whether a leader holds writes with acks=1 back before a planned change of leader, so that its successor"
-                    + " gets every acknowledged record. A write waits for at most 3 s. If this is false, such a change"
+                    + " gets every acknowledged record, and declines a successor that lags. A write waits for at most 3 s. If this is false, such a change"
                     + " can lose records, as in Apache Kafka. It can be changed while the broker runs.";
 
     private RegentConfigs() {}

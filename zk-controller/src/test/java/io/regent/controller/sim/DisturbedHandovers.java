@@ -123,6 +123,7 @@ final class DisturbedHandovers {
                 world.zooKeeper().slowDown(ms, false);
             }
             case 6 -> traced(broker(), "is short of space").runShortOfSpace(LONGEST_FAULT_MS);
+            case 7 -> traced(broker(), "has a slow disk").slowDownDisk(LONGEST_FAULT_MS);
             default -> plan();
         }
         world.pass(ms);

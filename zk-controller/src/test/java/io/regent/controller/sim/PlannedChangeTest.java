@@ -128,6 +128,27 @@ class PlannedChangeTest {
         assertHandedOver(kind, successor);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = "ELECTION", mode = EnumSource.Mode.EXCLUDE)
+    void aSuccessorWithASlowDiskIsPassedOver(Kind kind) {
+        slowDownSuccessor();
+        begin(kind);
+
+        assertHandedOver(kind, third);
+    }
+
+    @Test
+    void aPreferredReplicaWithASlowDiskIsNotElected() {
+        slowDownSuccessor();
+        begin(Kind.ELECTION);
+        world.pass(SETTLE_MS);
+
+        assertThat(leaderOf(MOVED)).isEqualTo(leader);
+        assertThat(world.counters().situations())
+                .contains(Situation.SUCCESSOR_LAGS)
+                .doesNotContain(Situation.HOLD_EXPIRED);
+    }
+
     @Test
     void anUnfitPreferredReplicaIsNotElected() {
         node(successor).runShortOfSpace(2 * SETTLE_MS);
@@ -191,6 +212,11 @@ class PlannedChangeTest {
         controller.kill();
 
         await(HandoverQuestion.HOLD_MS + FAILOVER_MS, () -> acksOneRecords(leaderOf(MOVED)) > written);
+    }
+
+    private void slowDownSuccessor() {
+        node(successor).slowDownDisk(3 * SETTLE_MS);
+        await(SETTLE_MS, () -> acksOneRecords(leader) > acksOneRecords(successor));
     }
 
     private void begin(Kind kind) {

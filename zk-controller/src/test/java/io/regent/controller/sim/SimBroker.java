@@ -114,6 +114,11 @@ public final class SimBroker {
         /** How far each follower has fetched in this leader epoch. */
         final Map<Integer, Integer> fetchedOffsets = new HashMap<>();
 
+        /** When each follower last had all records. A new leader epoch counts as such a time. */
+        final Map<Integer, Long> caughtUpMs = new HashMap<>();
+
+        long epochStartMs;
+
         Optional<SimHolds.Hold> hold = Optional.empty();
 
         Replica(Uuid topicId, SimLog log) {
@@ -311,6 +316,8 @@ public final class SimBroker {
             if (state.leaderEpoch() > replica.leaderEpoch) {
                 holds.end(partition, replica);
                 replica.fetchedOffsets.clear();
+                replica.caughtUpMs.clear();
+                replica.epochStartMs = world.clock().nowMs();
                 replica.acksOneEnd = replica.log.records().size();
             }
             apply(state, replica);

@@ -49,13 +49,21 @@ final class SimHolds {
             world.counters().reach(Situation.SUCCESSOR_UNFIT);
             return Readiness.UNFIT;
         }
+        boolean hasRecords = led.fetchedOffsets.getOrDefault(successor.brokerId(), 0) >= led.acksOneEnd;
+        if (!successor.isLastChoice() && !hasRecords && lags(led, successor.brokerId())) {
+            world.counters().reach(Situation.SUCCESSOR_LAGS);
+            return Readiness.UNFIT;
+        }
         if (!isHeld(led)
                 || led.hold.orElseThrow().controllerEpoch() != node.broker().controllerEpoch()) {
             begin(partition, led, successor.brokerId());
         }
-        return led.fetchedOffsets.getOrDefault(successor.brokerId(), 0) >= led.acksOneEnd
-                ? Readiness.READY
-                : Readiness.BEHIND;
+        return hasRecords ? Readiness.READY : Readiness.BEHIND;
+    }
+
+    private boolean lags(SimBroker.Replica led, int follower) {
+        return world.clock().nowMs() - led.caughtUpMs.getOrDefault(follower, led.epochStartMs)
+                > HandoverQuestion.LAG_MS;
     }
 
     private void begin(PartitionId partition, SimBroker.Replica led, int successor) {

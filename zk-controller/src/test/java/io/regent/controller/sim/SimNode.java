@@ -103,6 +103,7 @@ public final class SimNode {
     private long busyUntilMs;
 
     private long shortOfSpaceUntilMs;
+    private long slowUntilMs;
 
     SimNode(SimWorld world, int id, boolean speaksOldest, SimRole role) {
         this.world = world;
@@ -135,6 +136,15 @@ public final class SimNode {
 
     boolean isShortOfSpace() {
         return world.clock().nowMs() < shortOfSpaceUntilMs;
+    }
+
+    /** Keeps this broker from fetching for a time that is too short for it to leave the ISRs. */
+    void slowDownDisk(long ms) {
+        slowUntilMs = world.clock().nowMs() + ms;
+    }
+
+    boolean hasSlowDisk() {
+        return world.clock().nowMs() < slowUntilMs;
     }
 
     boolean usesOldestVersions() {

@@ -67,8 +67,10 @@ final class SimReplication {
     }
 
     private void lead(PartitionId partition, SimBroker.Replica replica) {
-        Replicas inSync =
+        Replicas fetching =
                 replica.replicas.filter(other -> other == node.id() || world.fetch(node, other, partition, replica));
+        Replicas inSync =
+                fetching.filter(id -> id == node.id() || !world.nodes().get(id).hasSlowDisk());
         if (inSync.containsAll(replica.isr.union(replica.requestedIsr))) {
             commit(partition, replica);
         }
@@ -78,7 +80,8 @@ final class SimReplication {
             world.acknowledgedByLeaderOnly(node, partition, replica);
         }
         boolean recovers = replica.recovery == LeaderRecovery.RECOVERING;
-        Replicas wanted = inSync.filter(id -> replica.isr.contains(id) || !keepsOut(id, replica, inSync));
+        Replicas wanted = fetching.filter(
+                id -> replica.isr.contains(id) || (inSync.contains(id) && !keepsOut(id, replica, inSync)));
         boolean isAsIs = wanted.size() == replica.isr.size() && wanted.containsAll(replica.isr);
         if (replica.requestedIsr.isEmpty() && (!isAsIs || recovers)) {
             replica.requestedIsr = recovers ? replica.isr : wanted;

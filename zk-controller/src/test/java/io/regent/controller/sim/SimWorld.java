@@ -442,8 +442,8 @@ public final class SimWorld implements AutoCloseable {
     }
 
     /**
-     * Copies the leader's log to a replica that follows it. False if the replica does not follow it, or cannot reach
-     * it.
+     * Copies the leader's log to a replica that follows it, unless its disk is slow. False if the replica does not
+     * follow it, or cannot reach it.
      */
     boolean fetch(SimNode leader, int follower, PartitionId partition, SimBroker.Replica led) {
         SimNode node = nodes.get(follower);
@@ -457,10 +457,11 @@ public final class SimWorld implements AutoCloseable {
                 && following.leader == leader.id()
                 && following.leaderEpoch == led.leaderEpoch
                 && (!moveChecks.isCopying(partition, follower) || clock.oneIn(FETCHES_PER_COPY));
-        if (follows) {
+        if (follows && !node.hasSlowDisk()) {
             following.log.follow(led.log);
             following.hasCaughtUp = true;
             led.fetchedOffsets.put(follower, led.log.records().size());
+            led.caughtUpMs.put(follower, clock.nowMs());
         }
         return follows;
     }
@@ -574,6 +575,7 @@ public final class SimWorld implements AutoCloseable {
         misconfiguration.correct();
         producers.idleFor(0);
         nodes.values().forEach(node -> node.runShortOfSpace(0));
+        nodes.values().forEach(node -> node.slowDownDisk(0));
         network.setLossy(false);
         zooKeeper.recover();
         zooKeeper.slowDown(0, false);

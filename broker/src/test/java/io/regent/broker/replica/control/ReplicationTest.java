@@ -10,12 +10,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.replica.Partition;
 import io.regent.testing.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
@@ -175,6 +177,22 @@ class ReplicationTest {
         assertThat(one.controller.proposal().successors()).containsExactly(2);
         // Kafka's controller would store any ISR, even one without its leader.
         assertThat(one.controller.proposedIsr()).containsExactly(1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aShortLeaderNamesDamagedFollowersOnlyIfThereIsNoOther(boolean areBothDamaged) {
+        Partition partition = one.lead(1, 1, 2, 3);
+        TestRecords.follow(one, 2, 0);
+        TestRecords.follow(one, 3, 0);
+        partition.reportStorage(2, false, true);
+        partition.reportStorage(3, false, areBothDamaged);
+
+        useUpMostOfTheReserve(one);
+        one.replicas.relieveShortage();
+
+        await().atMost(TIMEOUT).until(() -> one.controller.waiting() == 1);
+        assertThat(one.controller.proposal().successors()).isEqualTo(areBothDamaged ? Set.of(2, 3) : Set.of(3));
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.regent.admin.check;
 
-import io.regent.broker.log.manager.TopicOverrides;
+import static io.regent.controller.port.RecordFormats.BROKER_KEY;
+import static io.regent.controller.port.RecordFormats.TOPIC_KEY;
+
 import io.regent.controller.port.BrokerSurvey;
-import io.regent.controller.port.KafkaVersion;
+import io.regent.controller.port.RecordFormats;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import io.regent.metadata.TopicImage;
@@ -12,21 +14,16 @@ import java.util.Optional;
 
 /**
  * Finds the brokers of Apache Kafka that write a record format without leader epochs. Their followers truncate to the
- * high watermark in each new epoch, so an election soon afterwards can lose acknowledged records. Pure.
+ * high watermark in each new epoch, so an election soon afterwards can lose acknowledged records. Only a known format
+ * is reported. Pure.
  */
 final class RecordFormatChecks {
-
-    private static final String TOPIC_KEY = "message.format.version";
-    private static final String BROKER_KEY = "log." + TOPIC_KEY;
-
-    /** From this protocol on, Kafka ignores both keys and writes the newest format (KIP-724). */
-    private static final KafkaVersion IGNORES_FORMAT = new KafkaVersion(3, 0);
 
     private RecordFormatChecks() {}
 
     static List<Finding> of(Observation seen) {
         List<Integer> brokers = seen.surveys().values().stream()
-                .filter(RecordFormatChecks::mayApplyFormat)
+                .filter(RecordFormats::mayApplyKeys)
                 .map(BrokerSurvey::id)
                 .sorted()
                 .toList();
@@ -49,15 +46,8 @@ final class RecordFormatChecks {
         return findings;
     }
 
-    private static boolean mayApplyFormat(BrokerSurvey survey) {
-        return !survey.isRegent()
-                && survey.protocolVersion()
-                        .map(version -> version.isBefore(IGNORES_FORMAT))
-                        .orElse(true);
-    }
-
     private static boolean isOld(Optional<String> format) {
-        return format.filter(TopicOverrides::isOldFormat).isPresent();
+        return format.filter(RecordFormats::isOld).isPresent();
     }
 
     private static Finding warning(String key, List<Integer> brokers, String where) {

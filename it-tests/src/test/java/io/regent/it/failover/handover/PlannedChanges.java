@@ -4,6 +4,7 @@ import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProxies;
 import io.regent.it.fixtures.Settings;
+import io.regent.testing.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ final class PlannedChanges implements AutoCloseable {
             Map.of("auto.leader.rebalance.enable", "false", "min.insync.replicas", "2");
 
     private static final int ONE_WAY_DELAY_MS = 100;
+    private static final int STALL_MS = 5_000;
 
     private static final String UNREPORTED = "has not reported in time";
 
@@ -98,16 +100,31 @@ final class PlannedChanges implements AutoCloseable {
     List<Cost> maintain(int broker) throws Exception {
         List<Cost> costs = new ArrayList<>();
         for (String action : List.of("enter", "leave")) {
-            Commands.run(
-                            "maintenance",
-                            action,
-                            Integer.toString(broker),
-                            "--zookeeper=" + cluster.local().state().zooKeeperConnect(),
-                            "--command-config=" + commandConfig)
-                    .succeeded();
+            maintenance(action, broker);
             costs.addAll(costsOf(Way.MAINTENANCE));
         }
         return costs;
+    }
+
+    /** As {@link #maintain}, but a fetch of the first successor takes longer than the handover waits for it. */
+    List<Cost> maintainWithStalledSuccessor(int broker, PeerProxies proxies) throws Exception {
+        TcpProxy fetches = proxies.between(broker % BROKERS.size() + 1, broker);
+        fetches.slowDown(Integer.MAX_VALUE, STALL_MS);
+        loads.forEach(TalliedLoad::awaitAcknowledgedRound);
+        maintenance("enter", broker);
+        fetches.slowDown(Integer.MAX_VALUE, ONE_WAY_DELAY_MS);
+        maintenance("leave", broker);
+        return costsOf(Way.MAINTENANCE);
+    }
+
+    private void maintenance(String action, int broker) {
+        Commands.run(
+                        "maintenance",
+                        action,
+                        Integer.toString(broker),
+                        "--zookeeper=" + cluster.local().state().zooKeeperConnect(),
+                        "--command-config=" + commandConfig)
+                .succeeded();
     }
 
     /** Removes each leader's replica, replaces the next leader's with a new one, and restores the first assignment. */

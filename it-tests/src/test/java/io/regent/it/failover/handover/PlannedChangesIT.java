@@ -41,6 +41,7 @@ class PlannedChangesIT {
 
             List<Cost> losses = new ArrayList<>(lossesOf(() -> changes.restart(broker)));
             losses.addAll(lossesOf(() -> changes.maintain(broker)));
+            losses.addAll(lossesOf(() -> changes.maintainWithStalledSuccessor(broker, proxies)));
             losses.addAll(lossesOf(changes::reassign));
 
             assertThat(losses).isEmpty();

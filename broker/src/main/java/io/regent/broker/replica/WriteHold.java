@@ -26,9 +26,10 @@ public final class WriteHold {
         STOPPED
     }
 
-    private record Period(int controllerEpoch, long untilMs, Phase phase) {
+    /** @param successor the broker for which the hold began */
+    private record Period(int controllerEpoch, int successor, long untilMs, Phase phase) {
         Period in(Phase next) {
-            return new Period(controllerEpoch, untilMs, next);
+            return new Period(controllerEpoch, successor, untilMs, next);
         }
     }
 
@@ -77,11 +78,20 @@ public final class WriteHold {
     }
 
     /** Begins a hold, unless one of this controller epoch still lasts. */
-    void begin(int controllerEpoch) {
+    void begin(int controllerEpoch, int successor) {
         Period now = current();
         if (now == null || now.controllerEpoch() != controllerEpoch) {
-            period.set(new Period(controllerEpoch, time.milliseconds() + HandoverQuestion.HOLD_MS, Phase.ASKED));
+            period.set(new Period(
+                    controllerEpoch, successor, time.milliseconds() + HandoverQuestion.HOLD_MS, Phase.ASKED));
         }
+    }
+
+    /** Returns for how long the hold has lasted if it began for this successor, and otherwise 0. */
+    long waitedMsFor(int successor) {
+        Period now = current();
+        return now == null || now.successor() != successor
+                ? 0
+                : time.milliseconds() - (now.untilMs() - HandoverQuestion.HOLD_MS);
     }
 
     /** Returns whether the hold lasts, and a log with this end has all records that were appended with acks=1. */

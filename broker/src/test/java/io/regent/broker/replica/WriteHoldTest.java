@@ -12,7 +12,7 @@ class WriteHoldTest {
     void appendsInProgressDelayTheConfirmationInWhateverOrderTheyEnd() {
         assertThat(hold.tryBeginAppend()).isTrue();
         assertThat(hold.tryBeginAppend()).isTrue();
-        hold.begin(1);
+        hold.begin(1, 2);
         assertThat(hold.confirm(5)).isFalse();
 
         hold.endAppend(7);

@@ -10,7 +10,7 @@ public final class CopyCheck {
     /** How long the follower waits for the scan. It stays outside the ISR meanwhile. */
     private static final long MAX_WAIT_MS = 30_000;
 
-    /** For this long after its request, a scan counts for every follower that asks. */
+    /** For this long after its request, one scan serves all followers that ask. */
     private static final long VALID_MS = 2 * MAX_WAIT_MS;
 
     private final LongSupplier clockMs;

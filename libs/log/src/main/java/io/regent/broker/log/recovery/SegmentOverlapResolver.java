@@ -96,7 +96,7 @@ final class SegmentOverlapResolver {
             return !indexes.lieBelow(next)
                     || (isDoubtful && indexes.nextOffsetOf(segment).orElse(next) > next);
         } catch (IOException unreadable) {
-            // Whoever needs these bytes reports them.
+            // The scan or a read reports these bytes.
             return false;
         }
     }

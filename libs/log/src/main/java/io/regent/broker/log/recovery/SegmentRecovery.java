@@ -196,6 +196,9 @@ final class SegmentRecovery {
      * which has moved, and that doubt must not delete a flushed one.
      */
     private Optional<SegmentWalk.Sound> flushedBatch() throws IOException {
+        if (nextOffset >= flushedTo) {
+            return Optional.empty();
+        }
         return walkBelow(expectedEnd > nextOffset ? Math.min(expectedEnd, flushedTo) : flushedTo)
                 .peek();
     }

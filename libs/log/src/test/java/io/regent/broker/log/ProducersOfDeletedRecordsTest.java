@@ -8,9 +8,12 @@ import static io.regent.broker.log.LogFixture.roll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import org.apache.kafka.common.record.Records;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,6 +118,24 @@ class ProducersOfDeletedRecordsTest {
         log.truncateTo(3);
 
         assertThat(log.producers().count()).isZero();
+    }
+
+    /** The damaged batch is the producer's last, so the deleted ones would make the log expect the wrong number. */
+    @Test
+    void aLogThatHasSkippedDamageKeepsNoDeletedBatches() throws IOException {
+        Path segment = fixture.dir.toPath().resolve("00000000000000000002.log");
+        int position = (int) Files.size(segment);
+        send(0, 2);
+        append(log, "truncated last", "truncated first");
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[position + Records.MAGIC_OFFSET] ^= 4;
+        Files.write(segment, bytes);
+        log.truncateTo(5);
+        assertThat(log.producers().isComplete()).isFalse();
+
+        log.truncateTo(4);
+
+        assertThat(send(0, 3)).isEqualTo(4);
     }
 
     /** Appends a batch, and returns the offset in the response. */

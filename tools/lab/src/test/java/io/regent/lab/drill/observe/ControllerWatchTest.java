@@ -24,9 +24,12 @@ class ControllerWatchTest {
     private static final int ANY_NUMBER_OF_CLIENTS = 0;
 
     private final CompletableFuture<ActiveController> elected = new CompletableFuture<>();
+    private final CompletableFuture<Long> gone = new CompletableFuture<>();
     private final ControllerWatch.Listener listener = new ControllerWatch.Listener() {
         @Override
-        public void gone(long nanos) {}
+        public void gone(long nanos) {
+            gone.complete(nanos);
+        }
 
         @Override
         public void elected(ActiveController controller, long nanos) {
@@ -74,6 +77,29 @@ class ControllerWatchTest {
             broker.curator().create().forPath("/controller", znode);
 
             assertThat(elected.get(30, TimeUnit.SECONDS).brokerId()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void watchesTheControllerInTheSessionThatReplacesAnExpiredOne() throws Exception {
+        String address = "127.0.0.1:" + server.getLocalPort();
+        try (ZooKeeperView broker = ZooKeeperView.connect(address, 30_000, ZkSecurity.NONE)) {
+            byte[] znode = "{\"version\":1,\"brokerid\":4,\"timestamp\":\"0\"}".getBytes(StandardCharsets.UTF_8);
+            broker.curator().create().forPath("/controller", znode);
+            try (ControllerWatch watch = new ControllerWatch(address, ZkSecurity.NONE)) {
+                watch.listen(listener);
+                watch.curator()
+                        .getZookeeperClient()
+                        .getZooKeeper()
+                        .getTestable()
+                        .injectSessionExpiration();
+                // The watch reports the controller as soon as it has a new session.
+                assertThat(elected).succeedsWithin(30, TimeUnit.SECONDS);
+
+                broker.curator().delete().forPath("/controller");
+
+                assertThat(gone).succeedsWithin(30, TimeUnit.SECONDS);
+            }
         }
     }
 

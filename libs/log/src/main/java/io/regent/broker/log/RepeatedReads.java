@@ -54,7 +54,7 @@ public final class RepeatedReads {
         }
     }
 
-    private record Suspect(int cell, LogSlice slice, int score) {}
+    private record Suspect(int cell, Runnable verification, int bytes, int score) {}
 
     private final Time time;
     private final Scheduler scheduler;
@@ -74,8 +74,13 @@ public final class RepeatedReads {
         this.scheduler = scheduler;
     }
 
-    /** @param place identifies the segment and the position at which the slice begins */
-    void add(LogSlice slice, long place, Reading reading) {
+    /**
+     * Counts a read of a slice.
+     *
+     * @param place identifies the segment and the position at which the slice begins
+     * @param verification verifies the slice
+     */
+    void add(long place, int bytes, Reading reading, Runnable verification) {
         int cell = (int) ((place * GOLDEN_RATIO) >>> Integer.SIZE) & (CELLS - 1);
         long nowMs = time.hiResClockMs();
         if (places[cell] != place) {
@@ -88,7 +93,7 @@ public final class RepeatedReads {
             countsFromMs[cell] = nowMs + REPEAT_MS;
             scores[cell] += reading.score;
             if (scores[cell] >= SUSPECT_SCORE) {
-                enqueue(new Suspect(cell, slice, scores[cell]));
+                enqueue(new Suspect(cell, verification, bytes, scores[cell]));
             }
         }
     }
@@ -120,11 +125,11 @@ public final class RepeatedReads {
         scores[suspect.cell()] = 0;
         countsFromMs[suspect.cell()] = time.hiResClockMs() + TRUSTED_MS;
         try {
-            suspect.slice().verify();
+            suspect.verification().run();
         } catch (KafkaStorageException e) {
             // The log has changed or is gone, or its directory has reported a failure.
         } finally {
-            continueAfter(Math.max(MIN_PAUSE_MS, suspect.slice().sizeInBytes() / BYTES_PER_MS));
+            continueAfter(Math.max(MIN_PAUSE_MS, suspect.bytes() / BYTES_PER_MS));
         }
     }
 }

@@ -14,7 +14,6 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.LogSegments;
 
@@ -23,22 +22,6 @@ import org.apache.kafka.storage.internals.log.LogSegments;
  * all that recovery knows of this package. One thread owns it, and nothing else may touch the directory meanwhile.
  */
 public final class UnopenedLog {
-    /**
-     * Where a log stands once its files are loaded.
-     *
-     * @param isClean whether the log was closed cleanly
-     * @param isRebuilt whether recovery has written to any file of a segment
-     * @param hasChanged whether loading has rebuilt or preallocated files, which closing must then trim and flush
-     */
-    public record Loaded(
-            long logStartOffset,
-            long recoveryPoint,
-            LogOffsetMetadata end,
-            Optional<LogOffsetMetadata> resumePoint,
-            boolean isClean,
-            boolean isRebuilt,
-            boolean hasChanged) {}
-
     public final File dir;
     public final LogConfig config;
     public final TopicPartition topicPartition;
@@ -127,7 +110,7 @@ public final class UnopenedLog {
      * @param damaged the offsets at which loading has met damage, which are verified too
      * @param lacksAbort whether a transaction index lacks an abort, and damage has kept it from being derived
      */
-    public PartitionLog open(Loaded loaded, List<Long> damaged, boolean lacksAbort) throws IOException {
+    public PartitionLog open(LoadedLog loaded, List<Long> damaged, boolean lacksAbort) throws IOException {
         ProducerStates state = LogEnvironment.readingFiles(() -> producers.loadAt(
                 loaded.logStartOffset(), loaded.end().messageOffset, loaded.isClean(), loaded.isRebuilt()));
         SegmentStore store = new SegmentStore(dir, config, segments, environment, loaded);

@@ -44,8 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControllerNode implements AutoCloseable {
 
-    /** Operators configure this logger by its released name. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.loop.ControllerNode");
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
 
     /** Long enough for a last turn. If the loop takes longer, its daemon thread is left behind. */
     private static final long CLOSE_WAIT_MS = 5_000;

@@ -22,8 +22,7 @@ public final class Container {
     /** The start script sets this variable to the directory that stands for {@code /}. */
     public static final String ROOT_VARIABLE = "REGENT_CONTAINER_ROOT";
 
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.cli.container.Container");
+    private static final Logger LOG = LoggerFactory.getLogger(Container.class);
 
     private static final Duration HEALTHY_INTERVAL = Duration.ofSeconds(1);
 

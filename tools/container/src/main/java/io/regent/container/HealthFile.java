@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HealthFile {
 
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.cli.container.HealthFile");
+    private static final Logger LOG = LoggerFactory.getLogger(HealthFile.class);
 
     private final Path file;
     private boolean isFinal;

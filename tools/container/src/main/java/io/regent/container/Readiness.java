@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Creates the first topics, and says whether the broker is ready for clients. One thread. */
 final class Readiness {
 
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.cli.container.Readiness");
+    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 

@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
  * first of its peers responds again, the others get three seconds to do the same.
  */
 public final class DeathReports {
-    /** Operators configure this logger by its released name. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.detect.verdict.DeathReports");
+    private static final Logger LOG = LoggerFactory.getLogger(DeathReports.class);
 
     /** The initial interval between checks of the controller's connection, which a kernel may need a while to close. */
     public static final long RECHECK_MS = 10;

@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FlappingNodes {
 
-    /** Operators configure this logger by its released name. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.detect.verdict.FlappingNodes");
+    private static final Logger LOG = LoggerFactory.getLogger(FlappingNodes.class);
 
     /** The wait after the second verdict. It doubles with each further one. */
     public static final long FIRST_WAIT_MS = 5_000;

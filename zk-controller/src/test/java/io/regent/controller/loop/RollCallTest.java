@@ -236,7 +236,7 @@ class RollCallTest extends PeerFixture {
 
     @Test
     void theLogNamesOnlyTheVerdictsThatRestOnAnAccusation() {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.regent.controller.detect.verdict.DeathReports");
+        Logger logger = (Logger) LoggerFactory.getLogger(DeathReports.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);

@@ -59,8 +59,7 @@ import org.slf4j.LoggerFactory;
  * since a rewrite can give a live topic another id.
  */
 final class DeletedTopicOffsets {
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.group.StaleOffsets");
+    private static final Logger LOG = LoggerFactory.getLogger(DeletedTopicOffsets.class);
 
     /** The pause after a failed read of ZooKeeper. */
     static final long RETRY_MS = 2_000;

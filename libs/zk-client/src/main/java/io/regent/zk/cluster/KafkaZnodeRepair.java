@@ -33,8 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KafkaZnodeRepair {
 
-    /** Operators configure this logger by its released name. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.zk.shared.KafkaZnodeRepair");
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaZnodeRepair.class);
 
     private static final String REMEDY =
             "When all brokers run with ACLs and the same login, restart a Regent broker, or run: regent znodes secure";

@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OwnZnodes {
 
-    /** Operators configure this logger by its released name. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.zk.shared.OwnZnodes");
+    private static final Logger LOG = LoggerFactory.getLogger(OwnZnodes.class);
 
     static final String ROOT = "/regent";
 

@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reads the cluster's metadata from a broker, as a client does, for a node that gets no announcements. */
 final class MetadataSource implements Reading.Source<VisibleMetadata> {
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.view.reading.MetadataSource");
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataSource.class);
 
     /** Enough for a healthy ZooKeeper. Without one, the brokers that it named last are asked. */
     private static final long ZOOKEEPER_WAIT_MS = 200;

@@ -15,8 +15,7 @@ import org.slf4j.LoggerFactory;
  * readings grows with their duration, and a source that nobody needs is released. Any thread.
  */
 public final class Reading<T> {
-    // The logger's name differs from the class's, because operators' logging configurations use this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.view.reading.Reading");
+    private static final Logger LOG = LoggerFactory.getLogger(Reading.class);
 
     static final long MIN_INTERVAL_MS = 1_000;
 

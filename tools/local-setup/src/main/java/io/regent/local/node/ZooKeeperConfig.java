@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Parsed once, by the thread that runs the server.
  */
 public final class ZooKeeperConfig extends QuorumPeerConfig {
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.cli.node.ZooKeeperConfig");
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConfig.class);
 
     /** The key that makes a member of an ensemble a {@link CautiousPeer}. */
     static final String EMPTY_SERVER_WAITS = "regent.empty.server.waits";

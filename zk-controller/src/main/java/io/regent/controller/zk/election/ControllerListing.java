@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
  * it as a broker. Without old brokers and listings it makes no call. Session's thread only.
  */
 public final class ControllerListing {
-    /** Operators configure this logger by its released name. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.election.znode.ControllerListing");
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerListing.class);
 
     private final ZkSession session;
 

@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OwnControllerZnode {
 
-    /** Operators configure this logger by its released name. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.election.znode.OwnControllerZnode");
+    private static final Logger LOG = LoggerFactory.getLogger(OwnControllerZnode.class);
 
     private final ZkSession session;
     private final BooleanSupplier isUnused;

@@ -49,8 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BrokerIdTakeover {
 
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.controller.zk.registry.Succession");
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerIdTakeover.class);
 
     sealed interface Verdict {
         /** This process may register, and remove what it has found. */

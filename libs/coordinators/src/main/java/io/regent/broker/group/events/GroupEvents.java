@@ -9,8 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the events of one partition sequentially. Any thread may submit. */
 public record GroupEvents(TopicPartition partition, Processor processor) {
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.group.GroupEvents");
+    private static final Logger LOG = LoggerFactory.getLogger(GroupEvents.class);
 
     /** Submits an event that no request waits for. A failure is logged. */
     public void submit(Runnable work) {

@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
  * block is taken just before the broker writes to an index.
  */
 final class Ballast {
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.Ballast");
+    private static final Logger LOG = LoggerFactory.getLogger(Ballast.class);
     private static final long MAX_BYTES = 16 << 20;
     private static final int BLOCK_BYTES = 64 << 10;
 

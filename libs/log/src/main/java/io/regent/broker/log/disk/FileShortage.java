@@ -22,8 +22,7 @@ public final class FileShortage {
     /** The delay before background work is repeated. */
     public static final long RETRY_MS = 1_000;
 
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.FileShortage");
+    private static final Logger LOG = LoggerFactory.getLogger(FileShortage.class);
     private static final AttemptLimit LOG_LINES = AttemptLimit.oncePer(Duration.ofSeconds(10));
 
     private FileShortage() {}

@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * differs from the controller's in one bit is corrected.
  */
 public final class MetadataFiles {
-    // Operators configure the level by this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.MetadataFiles");
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataFiles.class);
 
     private static final int SMALL_BYTES = 1024;
     private static final int EPOCHS_VERSION = 0;

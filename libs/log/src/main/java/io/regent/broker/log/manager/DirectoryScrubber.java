@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * file systems with blocks above 4 KiB.
  */
 final class DirectoryScrubber implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.manager.DirectoryScan");
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryScrubber.class);
 
     static final long START_DELAY_MS = 5_000;
     static final long INTERVAL_MS = Duration.ofDays(21).toMillis();

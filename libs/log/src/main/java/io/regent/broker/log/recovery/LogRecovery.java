@@ -30,7 +30,7 @@ final class LogRecovery {
     /** A smaller active segment gets no producer snapshot: replaying it is as quick as creating a file. */
     static final int SMALL_SEGMENT_BYTES = 1024 * 1024;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.LogLoader");
+    private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
     private final UnopenedLog log;
     private final LogLoader.Checkpoints origin;

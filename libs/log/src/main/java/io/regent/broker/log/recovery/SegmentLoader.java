@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * clean stop.
  */
 final class SegmentLoader {
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.LogLoader");
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentLoader.class);
 
     private static final List<String> INDEX_SUFFIXES = List.of(
             LogFileUtils.INDEX_FILE_SUFFIX, LogFileUtils.TIME_INDEX_FILE_SUFFIX, LogFileUtils.TXN_INDEX_FILE_SUFFIX);

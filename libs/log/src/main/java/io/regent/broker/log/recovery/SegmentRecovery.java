@@ -49,7 +49,7 @@ final class SegmentRecovery {
     private static final ThreadLocal<ByteBuffer> CHUNK =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CHUNK_BYTES));
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.SegmentRecovery");
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
 
     private final LogSegment segment;
     private final int indexInterval;

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * before the log's segments are opened. It never opens a segment for writing.
  */
 record SwapRecovery(UnopenedLog log) {
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.InterruptedSwaps");
+    private static final Logger LOG = LoggerFactory.getLogger(SwapRecovery.class);
 
     void finishOrUndo() throws IOException {
         if (log.listing().names().stream().anyMatch(name -> isTemporary(new File(name)))) {

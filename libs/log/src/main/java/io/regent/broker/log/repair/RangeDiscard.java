@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * single such batch may be one whose offset is damaged.
  */
 public final class RangeDiscard {
-    private static final Logger LOG = LoggerFactory.getLogger("io.regent.broker.log.RangeDiscard");
+    private static final Logger LOG = LoggerFactory.getLogger(RangeDiscard.class);
 
     /** Who has decided to give a range up. */
     public enum Decider {

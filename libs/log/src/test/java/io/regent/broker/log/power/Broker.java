@@ -10,6 +10,7 @@ import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,7 +62,7 @@ final class Broker {
                 FakeClocks.of(time::milliseconds),
                 scheduler,
                 LogFixture.silent());
-        Logger loader = (Logger) LoggerFactory.getLogger("io.regent.broker.log.LogLoader");
+        Logger loader = (Logger) LoggerFactory.getLogger(LogLoader.class.getPackageName());
         ListAppender<ILoggingEvent> events = new ListAppender<>();
         events.start();
         loader.addAppender(events);

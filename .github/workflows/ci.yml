@@ -26,10 +26,10 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git ca-certificates procps
-      # FrozenReleaseTest compares the product with that of the last release.
+      # The long level builds the last release from git's history.
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0
+          fetch-depth: ${{ matrix.part == 'long' && '0' || '1' }}
       # The workspace belongs to the runner's user, and the steps run as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache@v4
@@ -58,8 +58,6 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

@@ -3,7 +3,6 @@ package io.regent.it.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.testing.ProjectFiles;
-import io.regent.testing.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +26,6 @@ class ManualTest {
             Path.of(System.getProperty("regent.home", "..")).toAbsolutePath().normalize();
     private static final Path DOCS = HOME.resolve("docs");
     private static final String INDEX = "README.md";
-
-    /** The most lines of a page that only points to its successor. */
-    private static final int POINTER_LINES = 10;
 
     /** How many directories a module can lie below the top one. */
     private static final int MODULE_DEPTH = 2;
@@ -114,18 +110,11 @@ class ManualTest {
         assertThat(broken).isEmpty();
     }
 
-    /** A page that remains only because a release names it, and that points to its successor, is exempt. */
     @Test
     void everyPageIsInTheIndex() throws IOException {
         Set<Path> listed = new HashSet<>(Set.of(DOCS.resolve(INDEX)));
         for (Path index : List.of(DOCS.resolve(INDEX), DOCS.resolve("reference/commands.md"))) {
             matches(LINK, index).forEach(link -> listed.add(target(index, link)));
-        }
-        for (String promised : Tables.lines(PromisedLinksTest.class, PromisedLinksTest.PAGES)) {
-            Path page = new PagePath(promised).page();
-            if (Files.exists(page) && Files.readAllLines(page).size() <= POINTER_LINES) {
-                listed.add(page);
-            }
         }
         assertThat(files(DOCS, ".md"))
                 .filteredOn(page -> !listed.contains(page))

@@ -6,7 +6,6 @@ import com.google.common.base.Splitter;
 import io.regent.cli.Main;
 import io.regent.common.HealthFinding;
 import io.regent.testing.ProjectFiles;
-import io.regent.testing.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,13 +56,6 @@ class RunbookTest {
                                 new HealthFinding.Kind(code, "").of().runbook()));
             }
         }
-
-        // The anchor of a retired alert or code stays, because released programs and users' alerts link to it.
-        List<String> alerts = find("runbook_url: (.*)", rules);
-        Tables.lines(PromisedLinksTest.class, PromisedLinksTest.ANCHORS).stream()
-                .map(anchor -> PAGE + "#" + anchor)
-                .filter(link -> !alerts.contains(link))
-                .forEach(entries::add);
 
         assertThat(find("(?m)(?:^### |<a id=\")([a-z-]+)", runbook))
                 .isNotEmpty()

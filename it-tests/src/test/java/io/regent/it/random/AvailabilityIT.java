@@ -1,18 +1,16 @@
 package io.regent.it.random;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.regent.it.fixtures.Diagnostics;
+import io.regent.it.fixtures.ReleasedRegent;
 import io.regent.it.host.ColdJvms;
 import io.regent.it.random.BadLuck.Event;
 import io.regent.it.random.BadLuck.Kind;
 import io.regent.it.random.Situation.Program;
 import io.regent.testing.Seeds;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * leader epoch for three seconds. That includes times with a full disk, unless a replacement runs, which cannot tell
  * the controller that a successor is short of space.
  *
- * <p>CI plays one round, with Kafka as the replacement. The long level plays ten minutes, also with Regent 1.0.0 from
- * {@code dist/build-released}. The disks are tmpfs and the load is light, so the test finds no fault that needs another
- * file system or much data.
+ * <p>CI plays one round, with Kafka as the replacement. The long level plays ten minutes, also with the last release
+ * from {@code dist/build-released}. The disks are tmpfs and the load is light, so the test finds no fault that needs
+ * another file system or much data.
  *
  * <p>These options apply:
  *
@@ -61,9 +59,6 @@ class AvailabilityIT {
     /** The first round of this seed has every kind of event, and troubles that overlap, with few starts of brokers. */
     static final long SEED_OF_CI = 5335;
 
-    /** This is the commit of Regent 1.0.0. */
-    private static final String OLDER_RELEASE = "2238908c";
-
     @TempDir
     private Path directory;
 
@@ -79,7 +74,7 @@ class AvailabilityIT {
     void theSameHoldsForManyRoundsAndBesideAnOlderRelease() throws Exception {
         Map<Program, Path> jars = givenJars();
         if (!jars.containsKey(Program.OLDER_RELEASE)) {
-            jars.put(Program.OLDER_RELEASE, buildOlderRelease());
+            jars.put(Program.OLDER_RELEASE, ReleasedRegent.unpack(directory));
         }
         run(Seeds.first(1), Long.getLong("randomized.minutes", 10), jars);
     }
@@ -94,19 +89,6 @@ class AvailabilityIT {
                     }
                 });
         return jars;
-    }
-
-    private Path buildOlderRelease() throws IOException, InterruptedException {
-        Path home = Files.createDirectory(directory.resolve("older"));
-        String script =
-                "packages=$(\"$1\"/dist/build-released \"$2\") && tar -xzf \"$packages\"/regent-*.tar.gz --strip-components=1";
-        Process build = new ProcessBuilder("sh", "-c", script, "sh", System.getProperty("regent.home"), OLDER_RELEASE)
-                .directory(home.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(build.getInputStream().readAllBytes(), UTF_8);
-        assertThat(build.waitFor()).as(output).isZero();
-        return home.resolve("lib");
     }
 
     private void run(long seed, long minutes, Map<Program, Path> jars) throws Exception {

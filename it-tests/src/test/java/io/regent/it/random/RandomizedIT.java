@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
  * returned coordinator. The cuts begin once the producer has its epoch, since a late InitProducerId would fence it.
  * They spare Kafka's broker, whose coordinator does not protect.
  *
- * <p>Regent 1.2.0 does not protect against late requests either, so the test fails with it.
- * {@code -Drandomized.minutes=0 -Drandomized.jars=DIR/lib} runs only the opening rounds, on the installation in DIR.
+ * <p>{@code -Drandomized.minutes=0 -Drandomized.jars=DIR/lib} runs only the opening rounds, on the installation in DIR.
  */
 @Tag("thorough")
 @ColdJvms

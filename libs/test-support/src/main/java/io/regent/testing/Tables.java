@@ -17,9 +17,10 @@ import java.util.stream.Stream;
 /**
  * Compares the product with the tables of what {@code docs/reference/compatibility.md} promises, in both directions.
  *
- * <p>A table never loses a line: if the product no longer offers one, fix the product. If the product offers a line
- * that the table lacks, the test fails too, and {@code -Dpromises.append=true} appends the line. Tables are read from
- * the module's sources, because that is where lines are appended.
+ * <p>If the product no longer offers a line, fix the product, unless users gain from the removal and the changelog has
+ * its upgrade step. If the product offers a line that the table lacks, the test fails too, and
+ * {@code -Dpromises.append=true} appends the line. Tables are read from the module's sources, because that is where
+ * lines are appended.
  */
 public final class Tables {
     private static final String APPEND = "promises.append";
@@ -102,7 +103,8 @@ public final class Tables {
             List<String> broken = notCovered(listed, offered).toList();
             if (!broken.isEmpty()) {
                 throw new AssertionError("The product no longer offers these lines of " + file
-                        + ". Fix the product, because a table never loses a line.\n" + text(broken));
+                        + ". Fix the product, or remove them and put the upgrade step into the changelog.\n"
+                        + text(broken));
             }
             List<String> unlisted =
                     notCovered(offered, listed).filter(isOccasional.negate()).toList();

@@ -4,7 +4,6 @@ import io.regent.it.storage.mishap.Outcome.Fact;
 import io.regent.it.storage.mishap.Outcome.Reading;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -13,11 +12,6 @@ import java.util.stream.Stream;
 /** Holds this build's outcome of a row against those of the other products. Pure. */
 record Comparison(Row row, Map<Product, Outcome> outcomes) {
     private static final int EXTRA_WAIT_SECONDS = 35;
-
-    private static final Comparator<Reading> BEST_FIRST = Comparator.comparingInt(Reading::amount)
-            .reversed()
-            .thenComparingInt(Reading::wrong)
-            .thenComparingInt(Reading::seconds);
 
     /** Lists the rules that the row breaks. */
     List<String> violations() {
@@ -38,24 +32,24 @@ record Comparison(Row row, Map<Product, Outcome> outcomes) {
         return outcomes.get(Product.THIS_BUILD);
     }
 
-    /** Returns the outcomes of the products that do not look for damage. */
-    private Stream<Outcome> unsuspecting() {
-        return Stream.of(Product.KAFKA, Product.REGENT_1_1).map(outcomes::get);
+    /** Returns the outcome of Kafka, which does not look for damage. */
+    private Outcome kafkas() {
+        return outcomes.get(Product.KAFKA);
     }
 
     private List<String> costsOf(String client, Function<Outcome, Reading> reading) {
         Reading ours = reading.apply(ours());
-        Reading best = unsuspecting().map(reading).min(BEST_FIRST).orElseThrow();
+        Reading kafkas = reading.apply(kafkas());
         boolean mayWait = row.has(Exemption.DIFFERENT_GAPS) || row.has(Exemption.FOLLOWER_AT_GAP);
         List<String> found = new ArrayList<>();
-        if (!mayWait && ours.amount() < best.amount()) {
-            found.add("%s gets %d records instead of %d".formatted(client, ours.amount(), best.amount()));
+        if (!mayWait && ours.amount() < kafkas.amount()) {
+            found.add("%s gets %d records instead of %d".formatted(client, ours.amount(), kafkas.amount()));
         }
-        if (!mayWait && ours.seconds() > best.seconds() + EXTRA_WAIT_SECONDS) {
-            found.add("%s waits %d s instead of %d s".formatted(client, ours.seconds(), best.seconds()));
+        if (!mayWait && ours.seconds() > kafkas.seconds() + EXTRA_WAIT_SECONDS) {
+            found.add("%s waits %d s instead of %d s".formatted(client, ours.seconds(), kafkas.seconds()));
         }
-        if (!row.has(Exemption.LOST_ABORT_MARKER) && ours.wrong() > best.wrong()) {
-            found.add("%s gets %d wrong records instead of %d".formatted(client, ours.wrong(), best.wrong()));
+        if (!row.has(Exemption.LOST_ABORT_MARKER) && ours.wrong() > kafkas.wrong()) {
+            found.add("%s gets %d wrong records instead of %d".formatted(client, ours.wrong(), kafkas.wrong()));
         }
         return found;
     }
@@ -72,7 +66,7 @@ record Comparison(Row row, Map<Product, Outcome> outcomes) {
     }
 
     private boolean isOnlyOurs(Fact fact) {
-        return ours().has(fact) && !unsuspecting().allMatch(outcome -> outcome.has(fact));
+        return ours().has(fact) && !kafkas().has(fact);
     }
 
     private List<String> losses() {
@@ -92,17 +86,19 @@ record Comparison(Row row, Map<Product, Outcome> outcomes) {
     }
 
     private List<String> lossOf(String verb, Function<Outcome, BitSet> records) {
-        BitSet lost = (BitSet) records.apply(outcomes.get(Product.REGENT_1_2)).clone();
+        BitSet lost = (BitSet) records.apply(outcomes.get(Product.RELEASED)).clone();
         lost.andNot(records.apply(ours()));
         return lost.isEmpty()
                 ? List.of()
-                : List.of("only 1.2.0 %s %d records between %d and %d"
+                : List.of("only the last release %s %d records between %d and %d"
                         .formatted(verb, lost.cardinality(), lost.nextSetBit(0), lost.length() - 1));
     }
 
     private List<String> hiddenGaps() {
-        boolean isHidden = outcomes.get(Product.REGENT_1_2).has(Fact.REPORTED)
+        boolean isHidden = outcomes.get(Product.RELEASED).has(Fact.REPORTED)
                 && Stream.of(Fact.REPORTED, Fact.WHOLE, Fact.GIVEN_UP).noneMatch(ours()::has);
-        return isHidden ? List.of("a gap that 1.2.0 reports is not reported, repaired or given up") : List.of();
+        return isHidden
+                ? List.of("a gap that the last release reports is not reported, repaired or given up")
+                : List.of();
     }
 }

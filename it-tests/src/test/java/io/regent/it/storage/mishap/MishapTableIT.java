@@ -32,16 +32,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link MishapTable} on Kafka 3.9.2, Regent 1.1.0, Regent 1.2.0 and this build, and compares the outcomes.
+ * Runs the {@link MishapTable} on Kafka 3.9.2, the last release and this build, and compares the outcomes.
  *
- * <p>{@code -Dmishaps.systems=kafka,1.1.0,1.2.0,this} selects what runs, and the others contribute their outcomes of an
+ * <p>{@code -Dmishaps.systems=kafka,released,this} selects what runs, and the others contribute their outcomes of an
  * earlier run. {@code -Dmishaps.rows=2,13,all_stop} selects rows by their numbers or scenes.
  *
  * <p>Files are removed, emptied, copied back, moved or edited, or cannot be read for some seconds. Java's consumer and
- * librdkafka read each row. On this build they must get no less than on the better of Kafka and 1.1.0, and wait at most
- * 35 s longer, except for the limits that docs/reference/guarantees.md names. No row may lose a record that 1.2.0
- * keeps, or hide a gap that 1.2.0 reports. Each system takes about four minutes. {@code it-tests/target/mishaps} keeps
- * the outcomes, the printed table and the brokers' logs.
+ * librdkafka read each row. On this build they must get no less than on Kafka, and wait at most 35 s longer, except for
+ * the limits that docs/reference/guarantees.md names. No row may lose a record that the last release keeps, or hide a
+ * gap that the last release reports. Each system takes about four minutes. {@code it-tests/target/mishaps} keeps the
+ * outcomes, the printed table and the brokers' logs.
  */
 @Tag("long")
 @Tag("alone")

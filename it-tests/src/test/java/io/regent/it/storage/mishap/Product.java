@@ -10,8 +10,7 @@ import java.util.stream.IntStream;
 /** The brokers that the table compares. */
 enum Product {
     KAFKA("kafka"),
-    REGENT_1_1("1.1.0"),
-    REGENT_1_2("1.2.0"),
+    RELEASED("released"),
     THIS_BUILD("this");
 
     private static final int[] BROKERS = IntStream.rangeClosed(1, 3).toArray();
@@ -28,15 +27,14 @@ enum Product {
 
     /** Whether it scans its logs, reports damage and repairs it. */
     boolean noticesDamage() {
-        return this == REGENT_1_2 || this == THIS_BUILD;
+        return this != KAFKA;
     }
 
     /** Returns a source of launchers, after it has unpacked a release below this directory if it needs one. */
     Supplier<MixedLauncher> install(Path directory) throws IOException, InterruptedException {
         return switch (this) {
             case KAFKA -> () -> new MixedLauncher().kafka("kafka-3.9", BROKERS);
-            case REGENT_1_1 -> installed(ReleasedRegent.unpack("10260f50", directory));
-            case REGENT_1_2 -> installed(ReleasedRegent.unpack("4e4174fb", directory));
+            case RELEASED -> installed(ReleasedRegent.unpack(directory));
             case THIS_BUILD -> MixedLauncher::new;
         };
     }

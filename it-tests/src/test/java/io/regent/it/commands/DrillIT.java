@@ -324,7 +324,7 @@ class DrillIT {
 
             String report = PeerProcess.regent(
                     "drill",
-                    "--bootstrap=" + own.bootstrap(),
+                    "--bootstrap-server=" + own.bootstrap(),
                     "--victim=2",
                     "--kill-command=sleep 3; (sleep 0.3; kill -9 " + pid + ") >/dev/null 2>&1 &",
                     "--pause=1",
@@ -358,7 +358,7 @@ class DrillIT {
             List<String> command = PeerProcess.regentCommand(
                     List.of(),
                     "drill",
-                    "--bootstrap=" + own.bootstrap(),
+                    "--bootstrap-server=" + own.bootstrap(),
                     "--kill-command=false",
                     "--replication-factor=1",
                     "--min-insync-replicas=1",

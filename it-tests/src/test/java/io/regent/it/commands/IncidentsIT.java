@@ -89,7 +89,7 @@ class IncidentsIT {
                     .toList();
             Path page = Files.createDirectories(Path.of("target", "reports")).resolve("incident.html");
             System.out.println(PeerProcess.regent(
-                    "incidents", "show", found.getFirst().get("number").asText(), cluster, "--html=" + page));
+                    "incidents", "describe", found.getFirst().get("number").asText(), cluster, "--html=" + page));
 
             assertThat(page).content().contains("its connections closed");
             assertThat(found)

@@ -136,7 +136,7 @@ class SecuredLocalClusterIT {
                 ClusterState.load(new ClusterFiles(directory).state()).orElseThrow();
         List<String> arguments = new ArrayList<>(List.of(
                 "drill",
-                "--bootstrap=127.0.0.1:" + state.brokerPorts().get(1),
+                "--bootstrap-server=127.0.0.1:" + state.brokerPorts().get(1),
                 "--zookeeper=" + state.zooKeeperConnect(),
                 "--fault=znode",
                 "--replication-factor=2",

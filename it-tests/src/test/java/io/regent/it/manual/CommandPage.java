@@ -98,13 +98,13 @@ final class CommandPage {
     private String sharedOptionsLine(CommandSpec command) {
         String names = options(command)
                 .filter(this::isShared)
-                .map(option -> "`" + Names.of(option) + "`")
+                .map(option -> "`" + option.longestName() + "`")
                 .collect(joining(", "));
         return names.isEmpty() ? "" : "\n[Shared options](../commands.md#shared-options): " + names + ".\n";
     }
 
     private static Stream<OptionSpec> options(CommandSpec command) {
-        return Names.options(command).stream().filter(option -> !option.usageHelp());
+        return command.options().stream().filter(option -> !option.usageHelp());
     }
 
     private boolean isShared(OptionSpec option) {
@@ -113,8 +113,8 @@ final class CommandPage {
 
     private static String names(OptionSpec option) {
         String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
-        return Names.withLetter(option).stream()
-                .map(name -> "`" + name + (name.equals(Names.of(option)) ? value : "") + "`")
+        return Stream.of(option.names())
+                .map(name -> "`" + name + (name.equals(option.longestName()) ? value : "") + "`")
                 .collect(joining(", "));
     }
 

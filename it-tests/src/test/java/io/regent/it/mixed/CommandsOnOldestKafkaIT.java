@@ -161,14 +161,14 @@ class CommandsOnOldestKafkaIT {
             cluster.create(ItCluster.placed("moved", List.of(List.of(1))));
             produce("moved", ("v".repeat(100_000) + "\n").repeat(100));
             Path plan = directory.resolve("plan.json");
-            zooKeeper.succeed("replicas plan --topics moved --replication-factor 2 --out " + plan);
+            zooKeeper.succeed("replicas plan --topic moved --replication-factor 2 --output " + plan);
             assertThat(zooKeeper.succeed("replicas apply " + plan + " --rate 10kB"))
                     .contains("copies fit on broker 2");
             zooKeeper.succeed("replicas pause");
             zooKeeper.succeed("replicas resume");
             zooKeeper.succeed("replicas cancel");
             eventually(() -> assertThat(zooKeeper.succeed("replicas status")).contains("cancelled"));
-            zooKeeper.succeed("replicas plan --topics moved --replication-factor 2 --out " + plan);
+            zooKeeper.succeed("replicas plan --topic moved --replication-factor 2 --output " + plan);
             zooKeeper.succeed("replicas apply " + plan + " --rate 10MB --wait");
             cluster.awaitIsr("moved", 2);
             cluster.reassign("moved", List.of(BROKERS.reversed()));

@@ -216,7 +216,7 @@ class TieredStorageIT {
         TypedCommands plans = new TypedCommands("--zookeeper " + cluster.local().zooKeeperConnect());
         Path plan = directory.resolve("plan.json");
         cluster.awaitIsr("spread", 2);
-        plans.succeed("replicas plan --topics spread --replication-factor 1 --out " + plan);
+        plans.succeed("replicas plan --topic spread --replication-factor 1 --output " + plan);
         plans.succeed("replicas apply " + plan + " --wait");
 
         cluster.awaitMetadata(

@@ -140,7 +140,7 @@ class PlansOverKafkaIT {
                 ItCluster.placed(loaded, rotations(6, List.of(4, 1, 2))).configs(Map.of("min.insync.replicas", "2")));
         try (AckedLoad load = AckedLoad.inLargeBursts(cluster, loaded)) {
             load.awaitMore(100);
-            regent("replicas", "plan", "--drain=4", "--out=" + file);
+            regent("replicas", "plan", "--drain=4", "--output=" + file);
             regent("replicas", "apply", file.toString(), "--rate=" + DRAIN_RATE / MB + "MB");
             long startMs = planStoredMs();
             for (long killAt : List.of(bytes / 10, bytes * 4 / 10)) {
@@ -169,7 +169,7 @@ class PlansOverKafkaIT {
     @Test
     void aPlanWaitsUnderKafkasControllerAndContinuesUnderRegents() throws Exception {
         createFilled(topic, PARTITIONS, List.of(4, 1, 2), 36 * MB);
-        regent("replicas", "plan", "--drain=4", "--out=" + file);
+        regent("replicas", "plan", "--drain=4", "--output=" + file);
         regent("replicas", "apply", file.toString(), "--rate=1MB");
         try {
             await("a first copy").until(() -> bytesOn(3) > 0);
@@ -225,7 +225,7 @@ class PlansOverKafkaIT {
     @Test
     void kafkasToolExecutesAFileOfPlan() throws Exception {
         createFilled(topic, 6, List.of(4, 1, 2), MB);
-        regent("replicas", "plan", "--drain=4", "--out=" + file);
+        regent("replicas", "plan", "--drain=4", "--output=" + file);
 
         assertThat(KafkaTool.reassign(cluster, "--execute", file)).contains("Successfully started");
 
@@ -258,7 +258,7 @@ class PlansOverKafkaIT {
     void kafkasToolMovesAndCancelsBesideAPlanAndKeepsItsThrottles() throws Exception {
         String other = topic + "-other";
         createFilled(topic, PARTITIONS, List.of(1, 2, 3), 36 * MB);
-        regent("replicas", "plan", "--drain=3", "--out=" + file);
+        regent("replicas", "plan", "--drain=3", "--output=" + file);
         createFilled(other, 1, List.of(1, 2, 3), 90 * MB);
         Path move = KafkaTool.plan(directory.resolve("other.json"), other, "\"replicas\":[3,4,2]");
         regent("replicas", "apply", file.toString(), "--rate=1MB");

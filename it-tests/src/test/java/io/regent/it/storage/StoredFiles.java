@@ -26,7 +26,7 @@ record StoredFiles(Path directory) {
         JsonNode released =
                 new ObjectMapper().readTree(directory.resolve("incident.json").toFile());
         JsonNode current =
-                new ObjectMapper().readTree(regent("incidents", "show", "2", "--json", "--dir=" + directory));
+                new ObjectMapper().readTree(regent("incidents", "describe", "2", "--json", "--dir=" + directory));
         for (String field : List.of("kind", "began", "ended", "nodes", "leaderless", "at", "stage", "node")) {
             assertThat(current.findValues(field)).as(field).isNotEmpty().isEqualTo(released.findValues(field));
         }

@@ -137,7 +137,7 @@ record StoredFormats(StoredNodes nodes) {
 
     private void writeSavedOffsets(Admin admin) throws Exception {
         admin.alterConsumerGroupOffsets(FORMULA, OFFSETS).all().get();
-        regent("group", "save", FORMULA, "billing", "--out=" + file("offsets.csv"), bootstrap());
+        regent("group", "save", FORMULA, "billing", "--output=" + file("offsets.csv"), bootstrap());
         admin.deleteConsumerGroups(List.of(FORMULA)).all().get();
     }
 

@@ -104,7 +104,7 @@ record StoredOperations(StoredNodes nodes) {
     private void writePlan() throws Exception {
         String[] rate = FOREIGN_RATE.split("=", 2);
         nodes.configureFirstBroker(rate[0], rate[1]);
-        regent("replicas", "plan", "--drain=2", "--topics=" + MOVED, "--out=" + nodes.file("plan.json"));
+        regent("replicas", "plan", "--drain=2", "--topic=" + MOVED, "--output=" + nodes.file("plan.json"));
         regent("replicas", "apply", nodes.file("plan.json").toString(), "--rate=10kB", "--moves-per-broker=1");
         await().atMost(StoredNodes.TIMEOUT)
                 .until(
@@ -116,7 +116,7 @@ record StoredOperations(StoredNodes nodes) {
     /** Broker 1 must be the only one that runs. */
     void verify() throws Exception {
         assertThat(plan().at("/moves/done").asInt()).isEqualTo(1);
-        assertThat(plan().get("phase").asText()).isEqualTo("running");
+        await().atMost(StoredNodes.TIMEOUT).until(() -> plan().get("state").asText(), "running"::equals);
         assertThat(throttles()).contains("follower.replication.throttled.rate=10000");
 
         nodes.awaitNoClaims();

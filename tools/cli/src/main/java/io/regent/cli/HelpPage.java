@@ -2,26 +2,20 @@ package io.regent.cli;
 
 import io.regent.cli.common.CommandHelp;
 import io.regent.cli.common.Effect;
-import io.regent.cli.common.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Help;
-import picocli.CommandLine.Help.Ansi.Text;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * The help of one command. It differs from picocli's in four ways: the synopsis has only what is required, the
- * {@link CommandHelp} follows the description, hidden {@link Names} are left out, and the top command shows the
- * {@link HelpOverview}.
+ * The help of one command. It differs from picocli's in three ways: the synopsis has only what is required, the
+ * {@link CommandHelp} follows the description, and the top command shows the {@link HelpOverview}.
  */
 final class HelpPage extends Help {
-    /** Where picocli's row of an option has the long names and the label of the value. */
-    private static final int LONG_NAMES_COLUMN = 3;
-
     HelpPage(CommandSpec command, ColorScheme colors) {
         super(command, colors);
     }
@@ -39,7 +33,7 @@ final class HelpPage extends Help {
         }
         command.options().stream()
                 .filter(OptionSpec::required)
-                .forEach(option -> words.add(Names.of(option) + "=" + option.paramLabel()));
+                .forEach(option -> words.add(option.longestName() + "=" + option.paramLabel()));
         words.add("[OPTIONS]");
         command.positionalParameters().stream().map(HelpPage::label).forEach(words::add);
         String line = String.join(" ", words);
@@ -77,17 +71,6 @@ final class HelpPage extends Help {
     }
 
     @Override
-    public IOptionRenderer createDefaultOptionRenderer() {
-        IOptionRenderer standard = super.createDefaultOptionRenderer();
-        return (option, labels, colors) -> {
-            Text[][] rows = standard.render(option, labels, colors);
-            rows[0][LONG_NAMES_COLUMN] = colors.optionText(Names.of(option))
-                    .concat(labels.renderParameterLabel(option, colors.ansi(), colors.optionParamStyles()));
-            return rows;
-        };
-    }
-
-    @Override
     public String commandListHeading(Object... parameters) {
         return isTop() ? "" : super.commandListHeading(parameters);
     }
@@ -95,10 +78,5 @@ final class HelpPage extends Help {
     @Override
     public String commandList() {
         return isTop() ? "" : super.commandList();
-    }
-
-    @Override
-    public Text commandNamesText(String separator) {
-        return colorScheme().commandText(commandSpec().name());
     }
 }

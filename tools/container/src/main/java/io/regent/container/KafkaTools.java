@@ -116,7 +116,7 @@ public final class KafkaTools {
                         List.of(
                                 "consume",
                                 options.required(TOPIC),
-                                "--offset=" + (options.has("--from-beginning") ? "beginning" : "end")),
+                                "--from=" + (options.has("--from-beginning") ? "beginning" : "end")),
                         options.passed("--group", "--max-messages"),
                         options.value("--timeout-ms").map(ms -> "--timeout=" + ms + "ms").stream()
                                 .toList()),

@@ -9,12 +9,9 @@ import io.regent.cli.common.Redirects;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -98,30 +95,14 @@ class HelpPagesTest {
     }
 
     @Test
-    void noHelpShowsAHiddenNameOfItsOptions() {
+    void eachHelpShowsEveryNameOfItsOptions() {
         assertThat(commands()).allSatisfy(command -> {
-            List<String> shown = Pattern.compile("--[a-z-]+")
-                    .matcher(command.commandLine().getUsageMessage())
-                    .results()
-                    .map(MatchResult::group)
-                    .toList();
             for (OptionSpec option : command.options()) {
-                assertThat(option.names())
+                assertThat(command.commandLine().getUsageMessage())
                         .as(command.qualifiedName())
-                        .filteredOn(shown::contains)
-                        .containsExactlyElementsOf(option.hidden() ? List.of() : List.of(Names.of(option)));
+                        .contains(option.names());
             }
         });
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "incidents --help, describe, show",
-        "completion bash, describe silences, show",
-        "completion zsh, --output, --out",
-    })
-    void aReleasedSpellingIsHidden(String line, String name, String alias) {
-        assertThat(output(line)).contains(name).doesNotContainPattern("(?<![\\w-])" + alias + "(?![\\w-])");
     }
 
     /** The options that a command has decide what it does, so its sentence must agree with them. */
@@ -144,7 +125,7 @@ class HelpPagesTest {
     @Test
     void eachSuggestedCommandExistsWithItsOptions() {
         assertThat(Redirects.ALL).allSatisfy(redirect -> {
-            String words = redirect.meant().replaceAll("\\b(IDS|N)\\b", "1") + " --help";
+            String words = redirect.meant().replaceAll("\\b(IDS|N\\+1|N)\\b", "1") + " --help";
             CommandSpec parsed = parse(words);
             assertThat("regent " + words).startsWith(parsed.qualifiedName());
             assertThat(parsed.commandLine().getUnmatchedArguments()).isEmpty();

@@ -97,8 +97,24 @@ class MistakesTest {
             cluster kill 1 --signal SIGSTOP   | did you mean STOP?
             cluster kill controler            | did you mean controller?
             cluster logs broker-2             | did you mean 2?
+            incidents show 1                  | there is no command show; did you mean describe?
+            group save g --out f              | there is no option --out; did you mean --output?
+            replicas plan --out=f             | there is no option --out; did you mean --output?
+            replicas plan --topics a          | there is no option --topics; did you mean --topic?
+            replicas plan --exclude-topics a  | there is no option --exclude-topics; did you mean --exclude-topic?
+            topic create a --replicas 3       | there is no option --replicas; did you mean --replication-factor?
+            consume a --offset end            | there is no option --offset; did you mean --from?
+            consume --offset=end a            | there is no option --offset; did you mean --from?
+            dump a --to 5                     | there is no option --to; did you mean regent dump PATH --until N+1?
+            drill --bootstrap h:1             | there is no option --bootstrap; did you mean --bootstrap-server?
+            drill --patience 90               | there is no option --patience; did you mean --timeout?
+            compare failover --patience 90    | there is no option --patience; did you mean --timeout?
+            drill --check                     | there is no option --check; did you mean --dry-run?
+            replicas plan --rate 100Mb        | '100Mb' may mean bits or bytes
+            replicas apply a --rate 100Mb     | '100Mb' may mean bits or bytes
+            replicas resume --rate 100Mb      | '100Mb' may mean bits or bytes
             replicas apply                    | FILE is missing. The plan
-            replicas plan --topics (          | --topic '(' is not a regular expression
+            replicas plan --topic (          | --topic '(' is not a regular expression
             maintenance check one             | IDS: 'one' is not a broker id
             completion fish                   | SHELL must be bash or zsh, not: fish
             drill --fault hnag                | did you mean hang?

@@ -290,6 +290,6 @@ public record PlanReport(
     }
 
     private Map<String, Object> document(PlanSummary plan) {
-        return plan.document(PlanSummary.OlderNames.OF_COMMANDS).with("blocked", blocked());
+        return plan.document().with("blocked", blocked());
     }
 }

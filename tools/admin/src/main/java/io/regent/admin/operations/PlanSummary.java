@@ -25,12 +25,6 @@ import java.util.OptionalLong;
 public record PlanSummary(
         PlanHead head, PlanStatus status, boolean hasRegentController, Optional<List<ForeignRate>> foreignRates) {
 
-    /** The output whose older field names, which are promised, a document has in addition to the common ones. */
-    public enum OlderNames {
-        OF_ENDPOINT,
-        OF_COMMANDS
-    }
-
     /** A command counts from when it is stored, even if no controller has seen it. */
     public PlanStatus.Phase phase() {
         return status.phase().hasEnded()
@@ -81,12 +75,11 @@ public record PlanSummary(
     }
 
     /** The plan's fields for {@link JsonValues}, as docs/reference/json.md explains them. */
-    public Document document(OlderNames older) {
+    public Document document() {
         return Document.of("id", head.id())
                 .with("origin", head.origin())
                 .with("createdMs", head.createdMs())
                 .with("state", hasRegentController || phase().hasEnded() ? phase() : "waiting-for-controller")
-                .with(older == OlderNames.OF_COMMANDS ? Map.of("phase", phase()) : Map.of("created", head.createdMs()))
                 .with("stuck", isStuck())
                 .with("awaited", status.awaited())
                 .with("emptied", head.emptied())
@@ -94,7 +87,7 @@ public record PlanSummary(
                 .with(
                         "accepted",
                         head.accepted().stream().map(PlanSummary::risk).toList())
-                .with("moves", counts(older))
+                .with("moves", counts())
                 .with("bytesDone", status.transfer().bytesDone())
                 .with("bytesTotal", status.transfer().bytesTotal())
                 .with("bytesPerSecond", isExecuted() ? status.transfer().bytesPerSecond() : 0)
@@ -102,8 +95,8 @@ public record PlanSummary(
                 .with("limitInForceBytesPerSecond", limitInForce())
                 .with("lowerRates", lowerRates().map(PlanSummary::rates))
                 .with("secondsLeft", secondsLeft())
-                .with("running", Lists.transform(status.running(), move -> running(move, older)))
-                .with("waiting", Lists.transform(status.waiting(), moves -> waiting(moves, older)))
+                .with("running", Lists.transform(status.running(), PlanSummary::running))
+                .with("waiting", Lists.transform(status.waiting(), PlanSummary::waiting))
                 .with("skipped", Lists.transform(status.firstSkipped(), PlanSummary::skipped))
                 .with("notes", status.notes());
     }
@@ -118,38 +111,29 @@ public record PlanSummary(
         return ImmutableMap.of("risk", JsonValues.word(risk), "consequence", risk.consequence());
     }
 
-    private Map<String, Object> counts(OlderNames older) {
+    private Map<String, Object> counts() {
         return Document.of("total", head.moveCount())
                 .with("done", status.done())
                 .with("running", status.runningCount())
                 .with("pending", status.pending(head))
-                .with(onlyInCommands(older, "waiting", status.pending(head)))
                 .with("skipped", status.skipped());
     }
 
-    private static Map<String, Object> running(PlanStatus.Running move, OlderNames older) {
+    private static Map<String, Object> running(PlanStatus.Running move) {
         return Output.about(move.partition())
                 .with("from", move.from())
                 .with("to", move.to())
                 .with("source", Optional.of(move.leader()).filter(id -> id != PartitionState.NO_LEADER))
-                .with(onlyInCommands(older, "leader", move.leader()))
                 .with("bytesDone", move.bytesDone())
                 .with("bytesTotal", move.bytesTotal())
                 .with("obstacle", move.obstacle());
     }
 
-    private static Map<String, Object> waiting(PlanStatus.Waiting waiting, OlderNames older) {
-        return Output.about(waiting.example())
-                .with(onlyInCommands(older, "example", waiting.example()))
-                .with("moves", waiting.moves())
-                .with("reason", waiting.reason());
+    private static Map<String, Object> waiting(PlanStatus.Waiting waiting) {
+        return Output.about(waiting.example()).with("moves", waiting.moves()).with("reason", waiting.reason());
     }
 
     private static Map<String, Object> skipped(PlanStatus.Skipped skipped) {
         return Output.about(skipped.partition()).with("reason", skipped.reason());
-    }
-
-    private static Map<String, Object> onlyInCommands(OlderNames older, String name, Object value) {
-        return older == OlderNames.OF_COMMANDS ? Map.of(name, value) : Map.of();
     }
 }

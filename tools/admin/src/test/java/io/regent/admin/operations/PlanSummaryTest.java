@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.regent.admin.output.JsonValues;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.PartitionId;
@@ -44,40 +43,27 @@ class PlanSummaryTest {
                 new TreeSet<>());
     }
 
-    private static JsonNode json(PlanSummary plan, PlanSummary.OlderNames older) throws IOException {
+    private static JsonNode json(PlanSummary plan) throws IOException {
         ObjectMapper mapper = new ObjectMapper();
         StringWriter text = new StringWriter();
         try (JsonGenerator json = mapper.createGenerator(text)) {
-            JsonValues.write(json, plan.document(older));
+            JsonValues.write(json, plan.document());
         }
         return mapper.readTree(text.toString());
     }
 
-    private static String remove(JsonNode document, String object, String field) {
-        return ((ObjectNode) document.at(object)).remove(field).asText();
-    }
-
     @Test
-    void theEndpointAndTheCommandsDifferOnlyInTheirOlderNames() throws IOException {
-        PlanSummary plan = new PlanSummary(HEAD, status(5), false, Optional.empty());
-        JsonNode endpoint = json(plan, PlanSummary.OlderNames.OF_ENDPOINT);
-        JsonNode commands = json(plan, PlanSummary.OlderNames.OF_COMMANDS);
+    void theDocumentShowsThatAPlanWaitsForAControllerAndThatAMoveHasNoSource() throws IOException {
+        JsonNode document = json(new PlanSummary(HEAD, status(5), false, Optional.empty()));
 
-        assertThat(remove(endpoint, "", "created")).isEqualTo("7");
-        assertThat(remove(commands, "", "phase")).isEqualTo("running");
-        assertThat(remove(commands, "/moves", "waiting")).isEqualTo("2");
-        assertThat(remove(commands, "/running/0", "leader")).isEqualTo("-1");
-        assertThat(remove(commands, "/waiting/0", "example")).isEqualTo("orders-4");
-        assertThat(commands).isEqualTo(endpoint);
         assertThat(List.of("/createdMs", "/state", "/moves/pending", "/running/0/source", "/waiting/0/partition"))
-                .map(path -> commands.at(path).asText())
+                .map(path -> document.at(path).asText())
                 .containsExactly("7", "waiting-for-controller", "2", "null", "4");
     }
 
     @Test
     void aPlanWithoutAControllerHasNoRateAndNoTimeLeft() {
-        assertThat(new PlanSummary(HEAD, status(5), false, Optional.empty())
-                        .document(PlanSummary.OlderNames.OF_ENDPOINT))
+        assertThat(new PlanSummary(HEAD, status(5), false, Optional.empty()).document())
                 .containsEntry("bytesPerSecond", 0L)
                 .containsEntry("secondsLeft", OptionalLong.empty());
     }

@@ -16,7 +16,6 @@ import io.regent.cli.common.CommandConfigOption;
 import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.Effect;
 import io.regent.cli.common.GivenOptions;
-import io.regent.cli.common.UnitOptions;
 import io.regent.common.Printable;
 import io.regent.local.cluster.ClusterFiles;
 import io.regent.local.cluster.LocalCluster;
@@ -98,18 +97,6 @@ public final class ClientOptions {
     /** Prints a line on standard error, where it cannot be mistaken for data. Any thread. */
     public void warn(String line) {
         spec.commandLine().getErr().println(spec.qualifiedName() + ": " + Printable.of(line));
-    }
-
-    /** Warns if the command's {@code --rate} looks like bits, as 100Mb does. It is read as bytes. */
-    public void warnOfRateInBits() {
-        for (String rate : spec.findOption("--rate").originalStringValues()) {
-            if (UnitOptions.looksLikeBits(rate)) {
-                spec.commandLine()
-                        .getErr()
-                        .println(spec.qualifiedName() + ": --rate " + Printable.of(rate)
-                                + " is read as bytes per second, not bits; divide it by 8 if you mean bits");
-            }
-        }
     }
 
     /** Whether an option names a cluster, or the settings to connect to a cluster. */

@@ -150,6 +150,6 @@ public final class Mistakes {
     }
 
     private static String name(ArgSpec argument) {
-        return argument instanceof OptionSpec option ? Names.of(option) : argument.paramLabel();
+        return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
     }
 }

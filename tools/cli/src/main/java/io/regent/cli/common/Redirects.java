@@ -27,6 +27,7 @@ public final class Redirects {
             new Redirect("kafka-delete-records", "topic trim"),
             new Redirect("kafka-log-dirs|log-?dirs", "disks list"),
             new Redirect("kafka-dump-log", "dump"),
+            new Redirect("dump --to", "dump PATH --until N+1"),
             new Redirect("kafka-leader-election|leaders?|election", "replicas elect"),
             new Redirect("kafka-reassign-partitions|reassign|(cluster |replicas )?(re)?balance", "replicas plan"),
             new Redirect("(broker |cluster |replicas |maintenance )?(drain|decommission)", "replicas plan --drain IDS"),

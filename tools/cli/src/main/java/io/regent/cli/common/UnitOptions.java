@@ -24,13 +24,16 @@ public final class UnitOptions {
     private static final Pattern BARE_NUMBER = Pattern.compile("\\+?(\\d+(?:\\.\\d+)?)");
     private static final String PREFIXES = "kmgtp";
 
+    /** Matches a rate without blanks that may mean bits, such as 100Mb. */
+    private static final Pattern BITS = Pattern.compile(".*[KMGT]i?b(/[sS])?");
+
     private UnitOptions() {}
 
-    /** For a plan's rate. Scripts rely on it to read 100Mb as bytes; other options use {@link #parseRate}. */
+    /** For an option such as 50MB or 1.5GiB/s, in bytes per second. */
     public static final class RateConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            return rateInBytes(text);
+            return parseRate(text);
         }
     }
 
@@ -38,7 +41,7 @@ public final class UnitOptions {
     public static final class LimitConverter implements ITypeConverter<OptionalLong> {
         @Override
         public OptionalLong convert(String text) {
-            return normalized(text).equals("none") ? OptionalLong.empty() : OptionalLong.of(rateInBytes(text));
+            return normalized(text).equals("none") ? OptionalLong.empty() : OptionalLong.of(parseRate(text));
         }
     }
 
@@ -73,18 +76,9 @@ public final class UnitOptions {
 
     /** @throws TypeConversionException unless this is a size of at least one byte, with or without "/s" */
     public static long parseRate(String text) {
-        if (looksLikeBits(text)) {
+        if (BITS.matcher(text.replaceAll("[\\h\\s]", "")).matches()) {
             throw invalid(text, "may mean bits or bytes; give bytes, with a capital B");
         }
-        return rateInBytes(text);
-    }
-
-    /** Such as 100Mb. */
-    public static boolean looksLikeBits(String rate) {
-        return rate.strip().matches(".*[KMGT]i?b( */ *s)?");
-    }
-
-    private static long rateInBytes(String text) {
         return bytesOf(
                 normalized(text).replaceFirst(" */ *s$", ""),
                 text,

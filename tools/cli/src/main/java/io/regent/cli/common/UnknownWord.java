@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * A word that a command does not take, and the search for what the user meant by it. A wrong suggestion costs more than
@@ -63,6 +64,9 @@ record UnknownWord(CommandSpec command, String word) {
             Map.entry("--consumer.config", List.of("--command-config")),
             Map.entry("--replicas", List.of("--replication-factor")),
             Map.entry("--out", List.of("--output")),
+            Map.entry("--offset", List.of("--from")),
+            Map.entry("--patience", List.of("--timeout")),
+            Map.entry("--check", List.of("--dry-run")),
             Map.entry("--tail", List.of("--lines")),
             Map.entry("--throttle", List.of("--rate")));
 
@@ -164,7 +168,7 @@ record UnknownWord(CommandSpec command, String word) {
     private Optional<String> asOption() {
         Stream<String> byChoice = command.options().stream()
                 .filter(option -> Mistakes.choices(option).contains(word))
-                .map(Names::of);
+                .map(OptionSpec::longestName);
         Stream<String> byForm = FORMS.stream()
                 .filter(form -> word.matches(form.pattern()))
                 .limit(1)
@@ -182,7 +186,7 @@ record UnknownWord(CommandSpec command, String word) {
     }
 
     private List<String> options() {
-        return Names.options(command).stream().map(Names::of).toList();
+        return command.options().stream().map(OptionSpec::longestName).toList();
     }
 
     private List<String> parameters() {

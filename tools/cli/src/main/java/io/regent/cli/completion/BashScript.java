@@ -2,12 +2,12 @@ package io.regent.cli.completion;
 
 import static io.regent.cli.completion.Completions.quoted;
 
-import io.regent.cli.common.Names;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Writes the completion for bash 3.2 or newer. It does not need the package bash-completion. Stateless. */
 final class BashScript {
@@ -84,7 +84,7 @@ final class BashScript {
     }
 
     private static String command(CommandSpec command) {
-        String options = Names.options(command).stream().map(Names::of).collect(Collectors.joining(" "));
+        String options = command.options().stream().map(OptionSpec::longestName).collect(Collectors.joining(" "));
         return branch(
                 command.qualifiedName(),
                 "commands=" + quoted(Completions.names(command)) + " options=" + quoted(options));
@@ -94,7 +94,7 @@ final class BashScript {
         String name = command.qualifiedName() + ":";
         return Stream.concat(
                 command.positionalParameters().stream().limit(1).map(parameter -> value(name, parameter)),
-                Names.options(command).stream()
+                command.options().stream()
                         .filter(Completions::takesValue)
                         .flatMap(option -> Stream.of(option.names()).map(spelling -> value(name + spelling, option))));
     }

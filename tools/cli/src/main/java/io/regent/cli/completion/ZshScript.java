@@ -57,7 +57,7 @@ final class ZshScript {
     private static String function(CommandSpec command) {
         String name = "_" + command.qualifiedName("_");
         String arguments = Stream.concat(
-                        Names.options(command).stream().flatMap(ZshScript::option),
+                        command.options().stream().flatMap(ZshScript::option),
                         command.positionalParameters().stream()
                                 .map(parameter -> (parameter.isMultiValue() ? "*" : "") + value(parameter)))
                 .map(spec -> "\\\n        " + quoted(spec))
@@ -72,7 +72,7 @@ final class ZshScript {
 
     private static Stream<String> option(OptionSpec option) {
         String description = "[" + escaped(summary(option.description())) + "]";
-        return Names.withLetter(option).stream()
+        return Stream.of(option.names())
                 .map(name -> (option.isMultiValue() ? "*" : "")
                         + name
                         + (Completions.takesValue(option)

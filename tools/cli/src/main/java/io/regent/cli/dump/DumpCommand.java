@@ -10,7 +10,6 @@ import io.regent.cli.common.CommandHelp;
 import io.regent.cli.common.Effect;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -51,9 +50,6 @@ public final class DumpCommand implements Callable<Integer> {
     @Option(names = "--until", paramLabel = "OFFSET", description = "Stop before this offset.")
     private Long until;
 
-    @Option(names = "--to", paramLabel = "OFFSET", hidden = true, description = "Stop after this offset.")
-    private Long to;
-
     @Option(
             names = "--decode",
             paramLabel = "AS",
@@ -69,10 +65,9 @@ public final class DumpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long last = lastOffset();
+        long last = until == null ? Long.MAX_VALUE : Math.max(until, 0) - 1;
         if (from < 0 || last < from) {
-            throw new CommandFailure("--from cannot be negative, and "
-                    + (to == null ? "--until must be greater" : "--to cannot be less") + " than --from");
+            throw new CommandFailure("--from cannot be negative, and --until must be greater than --from");
         }
         boolean withRecords = printsRecords || decoder.isPresent();
         if (isSummary && withRecords) {
@@ -81,12 +76,5 @@ public final class DumpCommand implements Callable<Integer> {
         DumpOptions options = new DumpOptions(!isSummary, withRecords, from, last, decoder);
         return Output.exitCode(
                 LogDump.run(paths, options, new DumpOutput(spec.commandLine().getOut(), json)));
-    }
-
-    private long lastOffset() {
-        if (until != null && to != null) {
-            throw new CommandFailure("give either --until or --to");
-        }
-        return until != null ? Math.max(until, 0) - 1 : Objects.requireNonNullElse(to, Long.MAX_VALUE);
     }
 }

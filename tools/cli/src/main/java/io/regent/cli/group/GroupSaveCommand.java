@@ -38,10 +38,7 @@ final class GroupSaveCommand implements Runnable {
     @Parameters(arity = "0..*", paramLabel = "NAME", description = "The groups (default: all).")
     private List<String> names = List.of();
 
-    @Option(
-            names = {"--output", "--out"},
-            paramLabel = "FILE",
-            description = "Write to this new file (default: standard output).")
+    @Option(names = "--output", paramLabel = "FILE", description = "Write to this new file (default: standard output).")
     private Path out;
 
     @Mixin

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "incidents",
         description = "Show the last failovers and restarts: when, who, why and how long.",
-        subcommands = {ShowCommand.class, SilencesCommand.class})
+        subcommands = {IncidentDescribeCommand.class, SilencesCommand.class})
 @CommandHelp(
         effect = Effect.READS,
         examples = {"regent incidents", "regent incidents describe 17"})

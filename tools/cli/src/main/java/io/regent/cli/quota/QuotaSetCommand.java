@@ -35,14 +35,14 @@ final class QuotaSetCommand implements Callable<Integer> {
     @Option(
             names = "--producer-byte-rate",
             paramLabel = "RATE",
-            converter = ByteRate.class,
+            converter = UnitOptions.RateConverter.class,
             description = "Bytes written per second, such as 10MB.")
     private Long producerRate;
 
     @Option(
             names = "--consumer-byte-rate",
             paramLabel = "RATE",
-            converter = ByteRate.class,
+            converter = UnitOptions.RateConverter.class,
             description = "Bytes read per second.")
     private Long consumerRate;
 
@@ -115,13 +115,6 @@ final class QuotaSetCommand implements Callable<Integer> {
                 .map(quota -> new ClientQuotaAlteration.Op(
                         quota.getKey(), quota.getValue().doubleValue()))
                 .toList();
-    }
-
-    static final class ByteRate implements ITypeConverter<Long> {
-        @Override
-        public Long convert(String text) {
-            return UnitOptions.parseRate(text);
-        }
     }
 
     /** Brokers on ZooKeeper would also store zero, a negative number or NaN. */

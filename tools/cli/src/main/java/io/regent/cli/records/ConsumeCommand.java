@@ -85,7 +85,7 @@ public final class ConsumeCommand implements Runnable {
     private String group;
 
     @Option(
-            names = {"-o", "--from", "--offset"},
+            names = {"-o", "--from"},
             paramLabel = "POSITION",
             converter = Position.Converter.class,
             description = "Where to start in each partition: " + Position.FORMS
@@ -107,10 +107,7 @@ public final class ConsumeCommand implements Runnable {
             description = "Skip the records of aborted transactions, and read only up to the first open one.")
     private boolean committed;
 
-    @Option(
-            names = "--from-beginning",
-            hidden = true,
-            description = "The same as --from beginning, which is the default.")
+    @Option(names = "--from-beginning", description = "The same as --from beginning, which is the default.")
     private boolean fromBeginning;
 
     @Option(

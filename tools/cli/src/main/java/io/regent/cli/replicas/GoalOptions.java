@@ -46,7 +46,7 @@ final class GoalOptions {
     private Integer replicationFactor;
 
     @Option(
-            names = {"-t", "--topic", "--topics"},
+            names = {"-t", "--topic"},
             paramLabel = "REGEX",
             description =
                     "Move only the topics whose whole name matches, and spread them over the brokers (default: all).")
@@ -59,7 +59,7 @@ final class GoalOptions {
     private Goal.Measure measure = Goal.Measure.COUNT;
 
     @Option(
-            names = {"--exclude-topic", "--exclude-topics"},
+            names = "--exclude-topic",
             paramLabel = "REGEX",
             description = "Leave the topics whose whole name matches as they are.")
     private String excluded;

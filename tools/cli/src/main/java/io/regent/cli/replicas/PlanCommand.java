@@ -54,7 +54,7 @@ final class PlanCommand implements Callable<Integer> {
     private long bytesPerSecond = PlanHead.DEFAULT_BYTES_PER_SECOND;
 
     @Option(
-            names = {"--output", "--out"},
+            names = "--output",
             paramLabel = "FILE",
             description = "Write the plan to this file (default: only show it).")
     private Path out;
@@ -74,7 +74,6 @@ final class PlanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         requireValidOptions();
-        access.warnOfRateInBits();
         PlanInput loaded = load();
         Goal goal = goals.goal(loaded.layout());
         Proposal proposal = Planner.plan(loaded.layout(), goal);

@@ -87,7 +87,6 @@ final class ReplicasApplyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CommandFailure.requireWithin("--moves-per-broker", movesPerBroker, 1, MAX_MOVES_PER_BROKER);
-        access.warnOfRateInBits();
         Reassignment wanted = ReassignmentReader.proposed(file);
         Output output = access.output();
         PlanSubmission submission = new PlanSubmission(

@@ -46,7 +46,6 @@ final class ResumeCommand implements Runnable {
     @Override
     public void run() {
         Optional<OptionalLong> limit = Optional.ofNullable(rate).map(ResumeCommand::limit);
-        access.warnOfRateInBits();
         try (OperatedCluster cluster = access.openZooKeeper()) {
             UnaryOperator<PlanHead> change = head -> PlanControl.requireNotCancelled(head)
                     .withCommand(PlanHead.Command.RUN)

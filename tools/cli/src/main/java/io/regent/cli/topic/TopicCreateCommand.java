@@ -54,7 +54,7 @@ final class TopicCreateCommand implements Callable<Integer> {
     private Integer partitions;
 
     @Option(
-            names = {"-r", "--replication-factor", "--replicas"},
+            names = {"-r", "--replication-factor"},
             paramLabel = "N",
             description = "Replicas of each partition (default: the cluster's default.replication.factor).")
     private Integer replicas;

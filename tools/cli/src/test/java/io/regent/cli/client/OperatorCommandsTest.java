@@ -194,9 +194,9 @@ class OperatorCommandsTest {
         createHourly("saved");
         out("group reset savers -t saved --to 2 --execute");
         Path one = directory.resolve("one.csv");
-        out("group save savers --out " + one);
+        out("group save savers --output " + one);
         assertThat(one).hasContent("saved,0,2\nsaved,1,0\n");
-        assertThat(refusal("group save savers --out " + one)).contains("exists");
+        assertThat(refusal("group save savers --output " + one)).contains("exists");
         assertThat(refusal("group restore " + one)).contains("--group");
         out("group restore -g copiers -t saved:0 --execute " + one);
         String both = out("group save savers copiers");
@@ -704,7 +704,7 @@ class OperatorCommandsTest {
         assertThat(values("endOffset", "topic describe measured")).containsExactly("3");
         awaitSameTopic("measured", "none");
         JsonNode plan =
-                cluster.run("replicas plan --drain 3 --topics measured --json").json();
+                cluster.run("replicas plan --drain 3 --topic measured --json").json();
         assertThat(plan.get("moves").asInt()).as(plan.toString()).isEqualTo(1);
         await().atMost(CommandCluster.TIMEOUT)
                 .untilAsserted(

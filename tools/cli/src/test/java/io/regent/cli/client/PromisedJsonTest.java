@@ -95,7 +95,7 @@ class PromisedJsonTest {
             member.commitSync();
             eventually("group list", () -> clients.run("group list --json"));
             eventually("group describe", () -> clients.run("group describe billing --json"));
-            check("group save", clients.run("group save billing --json --out " + directory.resolve("offsets")));
+            check("group save", clients.run("group save billing --json --output " + directory.resolve("offsets")));
         }
     }
 
@@ -155,7 +155,7 @@ class PromisedJsonTest {
         // A throttled follower gets about 1 MB in 11 seconds, so a move of this topic stays visible for minutes.
         clients.produce(("x".repeat(500_000) + "\n").repeat(24), "large").exitsWith(0);
         Path file = directory.resolve("drain.json");
-        eventually("replicas plan", () -> cluster.run("replicas plan --drain 2 --json --out " + file));
+        eventually("replicas plan", () -> cluster.run("replicas plan --drain 2 --json --output " + file));
         check("plan file", new Result(0, Files.readString(file), ""));
         check(
                 "replicas plan --from",
@@ -202,7 +202,6 @@ class PromisedJsonTest {
         eventually("incidents", () -> cluster.run("incidents --json"));
         int newest =
                 cluster.run("incidents --json").json().at("/incidents/0/number").asInt();
-        eventually("incidents show", () -> cluster.run("incidents show " + newest + " --json"));
         eventually("incidents describe", () -> cluster.run("incidents describe " + newest + " --json"));
         eventually("incidents silences", () -> cluster.run("incidents silences --json"));
     }

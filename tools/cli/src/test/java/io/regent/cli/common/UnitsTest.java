@@ -27,7 +27,21 @@ class UnitsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "0", "-5MB", "1,5GB", "1.000", "50Mb", "50Mbit", "50Mbps", "MB", "1e6", "99999999PB", "none"
+            strings = {
+                "",
+                "0",
+                "-5MB",
+                "1,5GB",
+                "1.000",
+                "50Mb",
+                "50Mb/S",
+                "50 Mb / s",
+                "50Mbit",
+                "50Mbps",
+                "MB",
+                "1e6",
+                "99999999PB",
+                "none"
             })
     void anAmbiguousOrImpossibleRateIsRefused(String text) {
         assertThatThrownBy(() -> UnitOptions.parseRate(text))

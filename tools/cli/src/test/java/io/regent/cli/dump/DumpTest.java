@@ -108,7 +108,6 @@ class DumpTest {
                         "total firstOffset=0 lastOffset=5 batches=5 records=6")
                 .doesNotContain("value", "note ");
         assertThat(dump(log + " --records --from 1 --until 3").out())
-                .isEqualTo(dump(log + " --records --from 1 --to 2").out())
                 .contains("value-1", "value-2")
                 .doesNotContain("value-0", "value-4");
         assertThat(dump(log + " --summary").out()).contains("total ").doesNotContain("batch ", "marker ");
@@ -482,7 +481,6 @@ class DumpTest {
                         .exitsWith(1)
                         .out())
                 .contains("it is no .log");
-        assertThat(dump(log + " --from 3 --to 2").exitsWith(1).err()).contains("less than --from");
         assertThat(dump(log + " --from 3 --until 3").exitsWith(1).err()).contains("greater than --from");
         assertThat(dump(log + " --summary --records").exitsWith(1).err()).contains("prints no records");
     }

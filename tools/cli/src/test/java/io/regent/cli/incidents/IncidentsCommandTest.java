@@ -43,7 +43,7 @@ class IncidentsCommandTest {
                     .asLong();
             assertThat(cluster.run("incidents").exitsWith(0).out())
                     .containsSubsequence("FAILOVER", "NO LEADER FOR", IncidentText.duration(failoverMs));
-            assertThat(cluster.run("incidents show 1").exitsWith(0).out())
+            assertThat(cluster.run("incidents describe 1").exitsWith(0).out())
                     .containsSubsequence(
                             "controlled restart",
                             "1 leader change",
@@ -51,8 +51,8 @@ class IncidentsCommandTest {
                             "announced",
                             "in the ISR",
                             "all ISRs are whole");
-            assertThat(cluster.run("incidents show 2").exitsWith(1).err()).contains("there is no incident 2");
-            assertThat(cluster.run("incidents --json show 1").exitsWith(1).err())
+            assertThat(cluster.run("incidents describe 2").exitsWith(1).err()).contains("there is no incident 2");
+            assertThat(cluster.run("incidents --json describe 1").exitsWith(1).err())
                     .contains("give the options after");
 
             byte[] newer = Utils.utf8("{\"version\":2}");

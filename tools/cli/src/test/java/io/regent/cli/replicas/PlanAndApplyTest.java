@@ -43,7 +43,7 @@ class PlanAndApplyTest {
         cluster.createTopic("drained", Map.of(), List.of(List.of(3, 1), List.of(2, 3)));
         Path file = directory.resolve("drain.json");
 
-        assertThat(cluster.run("replicas plan --drain 3 --out " + file)
+        assertThat(cluster.run("replicas plan --drain 3 --output " + file)
                         .exitsWith(0)
                         .out())
                 .contains("regent replicas apply " + file + " --zookeeper " + cluster.connect());
@@ -52,7 +52,7 @@ class PlanAndApplyTest {
         JsonNode applied = cluster.run("replicas apply " + file + " --wait --json")
                 .exitsWith(0)
                 .json();
-        assertThat(applied.at("/status/plan/phase").asText()).isEqualTo("finished");
+        assertThat(applied.at("/status/plan/state").asText()).isEqualTo("finished");
         assertThat(applied.at("/status/plan/limitBytesPerSecond").asLong()).isEqualTo(50_000_000);
         assertThat(cluster.operated().image().hostsAny(3)).isFalse();
 

@@ -138,7 +138,7 @@ class PlanControlTest {
         assertThat(cluster.run("replicas cancel --json")
                         .exitsWith(0)
                         .json()
-                        .at("/plan/phase")
+                        .at("/plan/state")
                         .asText())
                 .isEqualTo("cancelled");
         assertThat(cluster.run("replicas resume").exitsWith(1).err()).contains("is cancelled");

@@ -54,14 +54,14 @@ class PlanFromFilesTest {
 
     @Test
     void aNewBrokerGetsItsShareAndTheFileIsTheSameEachTime() throws IOException {
-        CommandCluster.Result run = plan("--brokers", "1,2,3", "--out", out.toString());
+        CommandCluster.Result run = plan("--brokers", "1,2,3", "--output", out.toString());
         String first = Files.readString(out);
 
         assertThat(run.exitCode()).isZero();
         assertThat(run.out())
                 .containsPattern("3 +- +live +0 -> 2 ")
                 .contains("Copies:  2 (lower bound 2)", "regent replicas apply " + out);
-        plan("--brokers", "3,2,1", "--out", out.toString());
+        plan("--brokers", "3,2,1", "--output", out.toString());
         assertThat(out).hasContent(first);
     }
 
@@ -74,7 +74,7 @@ class PlanFromFilesTest {
                         sizes(SIZES),
                         "--rate",
                         "10MB",
-                        "--out",
+                        "--output",
                         out.toString(),
                         "--json")
                 .json();
@@ -93,7 +93,7 @@ class PlanFromFilesTest {
         String full = SIZES.replace(
                 "\"totalBytes\":-1,\"usableBytes\":-1", "\"totalBytes\":1000000000,\"usableBytes\":160000000");
         CommandCluster.Result run =
-                plan("--brokers", "1,2,3", "--drain", "1", "--sizes", sizes(full), "--out", out.toString());
+                plan("--brokers", "1,2,3", "--drain", "1", "--sizes", sizes(full), "--output", out.toString());
 
         assertThat(run.exitCode()).isOne();
         assertThat(run.out()).contains("Not met: ");
@@ -104,7 +104,7 @@ class PlanFromFilesTest {
 
     @Test
     void onlyMatchingTopicsGetTheReplicationFactor() {
-        plan("--brokers", "1,2,3", "--topics", "c", "--replication-factor", "3", "--out", out.toString());
+        plan("--brokers", "1,2,3", "--topic", "c", "--replication-factor", "3", "--output", out.toString());
 
         assertThat(ReassignmentReader.proposed(out).entries())
                 .map(each -> each.partition() + " " + each.replicas().size())
@@ -114,11 +114,11 @@ class PlanFromFilesTest {
     /** Brokers 1 to 3 hold an old topic, and orders is even over brokers 1 to 6. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            3 | --topics orders --replication-factor 2 | 0  | 4 4 4 4 4 4
-            2 | --topics orders --replication-factor 3 | 12 | 6 6 6 6 6 6
-            3 | --topics orders                        | 0  | 6 6 6 6 6 6
-            3 | --topics orders --rebalance            | 18 | 0 0 0 12 12 12
-            2 | --exclude-topics old --replication-factor 3 | 12 | 6 6 6 6 6 6
+            3 | --topic orders --replication-factor 2 | 0  | 4 4 4 4 4 4
+            2 | --topic orders --replication-factor 3 | 12 | 6 6 6 6 6 6
+            3 | --topic orders                        | 0  | 6 6 6 6 6 6
+            3 | --topic orders --rebalance            | 18 | 0 0 0 12 12 12
+            2 | --exclude-topic old --replication-factor 3 | 12 | 6 6 6 6 6 6
             3 | --drain 7                              | 3  | 36 36 36 7 7 7 0
             """)
     void aPlanCopiesOnlyWhatWasAskedForAndKeepsItsTopicsSpread(int factor, String options, int copies, String spread)
@@ -148,7 +148,7 @@ class PlanFromFilesTest {
 
     @Test
     void theReportNamesTheExcludedTopicsAndWhatThePatternSeemsToMiss() {
-        assertThat(plan("--brokers 1,2,3 --exclude-topics", "c|a*|typo")
+        assertThat(plan("--brokers 1,2,3 --exclude-topic", "c|a*|typo")
                         .exitsWith(0)
                         .out())
                 .contains(
@@ -160,7 +160,7 @@ class PlanFromFilesTest {
 
     @Test
     void aSuccessorTakesThePlacesOfABrokerExceptInExcludedTopics() {
-        assertThat(plan("--brokers 1,2,3,4 --replace 1:4 --exclude-topics c --out", out.toString())
+        assertThat(plan("--brokers 1,2,3,4 --replace 1:4 --exclude-topic c --output", out.toString())
                         .exitsWith(0)
                         .out())
                 .contains("Broker 1 keeps 1 replica");
@@ -172,14 +172,14 @@ class PlanFromFilesTest {
     }
 
     @Test
-    void aRateThatLooksLikeBitsGetsAWarning() {
-        assertThat(plan("--brokers 1,2 --rate 100Mb").err()).contains("not bits");
+    void aRateThatLooksLikeBitsIsRefused() {
+        assertThat(plan("--brokers 1,2 --rate 100Mb").exitsWith(1).err()).contains("may mean bits");
         assertThat(plan("--brokers 1,2 --rate 100MB").err()).isEmpty();
     }
 
     @Test
     void anEvenClusterGetsAValidEmptyPlan() {
-        assertThat(plan("--brokers", "1,2", "--out", out.toString()).out()).contains("There is nothing to move.");
+        assertThat(plan("--brokers", "1,2", "--output", out.toString()).out()).contains("There is nothing to move.");
         assertThat(ReassignmentReader.proposed(out).entries()).isEmpty();
     }
 
@@ -191,9 +191,9 @@ class PlanFromFilesTest {
             --brokers 1:a;2:b | is not an id, or an id and a rack
             --brokers 1,2 --drain 7 | --drain names the unknown broker 7
             --brokers 1,2 --drain , | --drain names no broker
-            --brokers 1,2 --topics a | matches no topic
-            --brokers 1,2 --topics * | is not a regular expression
-            --brokers 1,2 --exclude-topics a | matches no topic
+            --brokers 1,2 --topic a | matches no topic
+            --brokers 1,2 --topic * | is not a regular expression
+            --brokers 1,2 --exclude-topic a | matches no topic
             --brokers 1,2 --replace 1 | is not OLD:NEW
             --brokers 1,2 --replace 1:9 | --replace names broker 9
             --brokers 1,2 --replace 1:1 | cannot move replicas to broker 1
@@ -203,7 +203,7 @@ class PlanFromFilesTest {
             --brokers 1,2 --dir elsewhere | --from plans without a cluster
             """)
     void wrongOptionsAreNamedAndNothingIsWritten(String options, String message) {
-        CommandCluster.Result run = plan(options, "--out=" + out);
+        CommandCluster.Result run = plan(options, "--output=" + out);
 
         assertThat(run.exitCode()).isOne();
         assertThat(run.err()).contains(message);
@@ -212,7 +212,8 @@ class PlanFromFilesTest {
 
     @Test
     void thePlanDoesNotReplaceItsInput() {
-        assertThat(plan("--brokers", "1,2", "--out", from.toString()).err()).contains("it is an input of this command");
+        assertThat(plan("--brokers", "1,2", "--output", from.toString()).err())
+                .contains("it is an input of this command");
     }
 
     @Test
@@ -232,7 +233,7 @@ class PlanFromFilesTest {
 
     @Test
     void theTableShowsTheSkewOfTheChosenTopics() {
-        assertThat(plan("--brokers 1,2,3 --topics c --replication-factor 3").out())
+        assertThat(plan("--brokers 1,2,3 --topic c --replication-factor 3").out())
                 .contains("CHOSEN REPLICAS")
                 .containsPattern("(?m)^1 .* 3 -> 3 .* 1 -> 1$")
                 .containsPattern("(?m)^3 .* 0 -> 1$");
@@ -241,7 +242,7 @@ class PlanFromFilesTest {
 
     @Test
     void aReplicaThatTheSizesShowToBeInAFailedDirectoryIsReplaced() throws IOException {
-        plan("--brokers 1,2,3 --replication-factor 2 --sizes", sizes(SIZES), "--out", out.toString())
+        plan("--brokers 1,2,3 --replication-factor 2 --sizes", sizes(SIZES), "--output", out.toString())
                 .exitsWith(0);
 
         assertThat(ReassignmentReader.proposed(out).entries())

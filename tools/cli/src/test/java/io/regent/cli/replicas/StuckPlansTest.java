@@ -63,7 +63,8 @@ class StuckPlansTest {
         PlanWriter.write(file, List.of(), new TreeSet<>());
         assertThat(cluster.run("replicas apply " + file).out()).contains("stays open", "regent replicas cancel");
 
-        cluster.run("replicas plan --topics stuck --replace 4:2 --out " + file).exitsWith(0);
+        cluster.run("replicas plan --topic stuck --replace 4:2 --output " + file)
+                .exitsWith(0);
         assertThat(cluster.run("replicas apply " + file + " --wait")
                         .exitsWith(0)
                         .out())
@@ -107,7 +108,7 @@ class StuckPlansTest {
     void aRefusalNamesItsOverrideAndThatNamesTheRisk() throws Exception {
         cluster.createTopic("single", Map.of(), List.of(List.of(1)));
         Path file = directory.resolve("grow.json");
-        String plan = "replicas plan --topics single --replication-factor 3 --out " + file;
+        String plan = "replicas plan --topic single --replication-factor 3 --output " + file;
         assertThat(cluster.run(plan).exitsWith(1).out()).contains("--accept refused-writes");
         cluster.run(plan + " --accept refused-writes").exitsWith(0);
         cluster.run("replicas apply " + file).exitsWith(1);
@@ -150,7 +151,7 @@ class StuckPlansTest {
                         .contains(failure));
         Path file = directory.resolve("broken.json");
 
-        assertThat(cluster.run("replicas plan --topics broken --replace 1:2 --out " + file)
+        assertThat(cluster.run("replicas plan --topic broken --replace 1:2 --output " + file)
                         .exitsWith(0)
                         .out())
                 .contains(failure);

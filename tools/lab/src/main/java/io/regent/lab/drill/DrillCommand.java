@@ -79,9 +79,6 @@ public final class DrillCommand implements Callable<Integer> {
             description = "Run the drill described in this file: one line per fault, plus lines with options.")
     private Path planFile;
 
-    @Option(names = "--check", hidden = true, description = "The same as --dry-run.")
-    private boolean checkOnly;
-
     @Mixin
     private DryRunOption dryRun;
 
@@ -117,7 +114,7 @@ public final class DrillCommand implements Callable<Integer> {
     private KafkaMode mode;
 
     @Option(
-            names = {"-b", "--bootstrap-server", "--bootstrap"},
+            names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT,...",
             description = "Run the drill on this existing cluster instead of a temporary one.")
     private String bootstrap;
@@ -178,7 +175,7 @@ public final class DrillCommand implements Callable<Integer> {
             throw file.flatMap(read -> read.withLineOfSetting(e)).orElseThrow(() -> e);
         }
         PrintWriter out = files.text();
-        if (checkOnly || dryRun.isGiven()) {
+        if (dryRun.isGiven()) {
             var unused = commandConfig.read();
             out.println("The drill is valid, and was not run. Its faults: " + plan.summary());
             return 0;
@@ -242,10 +239,7 @@ public final class DrillCommand implements Callable<Integer> {
                     parsed,
                     "is not needed in a drill file; begin the line with the fault, such as kill");
             requireNoneOf(List.of("--kills"), parsed, "belongs to one fault; put it on that fault's line");
-            requireNoneOf(
-                    List.of("--plan", "--check", "--dry-run", "--execute"),
-                    parsed,
-                    "cannot be used inside a drill file");
+            requireNoneOf(List.of("--plan", "--dry-run", "--execute"), parsed, "cannot be used inside a drill file");
         } catch (ParameterException e) {
             throw new CommandFailure(Mistakes.describe(e), e);
         }

@@ -161,7 +161,7 @@ record DrillFile(String name, List<DrillLine> lines) {
         });
     }
 
-    /** All names of an option. A message has its present name, and a file may have an older one. */
+    /** All names of an option. A message has its long name, and a file may have its letter. */
     private static List<String> spellings(String option) {
         OptionSpec known =
                 CommandSpec.forAnnotatedObject(new DrillCommand()).optionsMap().get(option);

@@ -161,12 +161,12 @@ final class DrillOptions {
     private FaultOptions fault;
 
     @Option(
-            names = {"--timeout", "--patience"},
+            names = "--timeout",
             paramLabel = "TIME",
             converter = UnitOptions.SecondsConverter.class,
             defaultValue = "120",
             description = "How long to wait for the cluster to recover (default: 2m)." + UnitOptions.SECONDS_HELP)
-    private Duration patience;
+    private Duration timeout;
 
     @Option(names = "--secure", description = SystemOptions.SECURE)
     private boolean secure;
@@ -190,14 +190,14 @@ final class DrillOptions {
      * @throws CommandFailure naming the wrong option
      */
     DrillPlan plan(Integer kills, Optional<DrillFile> file) {
-        requireWithin("--timeout", patience, Duration.ofMillis(1), FaultOptions.MAX_TIME);
+        requireWithin("--timeout", timeout, Duration.ofMillis(1), FaultOptions.MAX_TIME);
         fault.setDefaultVictim(usesConsumerProtocol() ? "coordinator" : "controller");
         if (isCrowded()) {
             fault.setDefaultPause(CROWDED_PAUSE);
         }
         List<DrillStep> steps =
                 file.isEmpty() ? List.of(fault.step(kills, fault)) : file.get().steps(fault);
-        return new DrillPlan(steps, patience.toMillis());
+        return new DrillPlan(steps, timeout.toMillis());
     }
 
     /**

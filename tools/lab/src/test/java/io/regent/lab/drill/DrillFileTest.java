@@ -112,7 +112,8 @@ class DrillFileTest {
             kill;znode --victim 2              | line 2: --fault znode chooses its own victim
             kill;stop;--victim nobody          | line 3: --victim must be controller
             kill;--html 'a b                   | line 2: the quote ' is not closed
-            kill;--patience 0                  | line 2: --timeout must be between
+            kill;--patience 90                 | line 2: there is no option --patience; did you mean --timeout?
+            kill;--timeout 0                   | line 2: --timeout must be between
             kill;--partitions 0                | line 2: --partitions must be between 1 and
             kill;--override num.io.threads=x   | line 2: Invalid configuration: Invalid value x
             kill;zookeeper;--zookeepers 1      | line 2: --fault zookeeper needs an ensemble
@@ -165,13 +166,13 @@ class DrillFileTest {
         assertThat(check("--brokers 4")).contains("friday.drill has no fault");
     }
 
-    /** What {@code drill --check} prints for the file. */
+    /** What {@code drill --dry-run} prints for the file. */
     private String check(String text, String... options) throws IOException {
         Path file = Files.writeString(directory.resolve("friday.drill"), text);
         StringWriter printed = new StringWriter();
         PrintWriter out = new PrintWriter(printed);
         Stream<String> arguments =
-                Stream.concat(Stream.of("drill", "--check", "--plan", file.toString()), Stream.of(options));
+                Stream.concat(Stream.of("drill", "--dry-run", "--plan", file.toString()), Stream.of(options));
         int exitCode = Main.run(arguments.toArray(String[]::new), out, out);
         assertThat(exitCode == 0).isEqualTo(printed.toString().startsWith("The drill is valid"));
         return printed.toString();

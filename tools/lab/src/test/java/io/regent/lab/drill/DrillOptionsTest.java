@@ -58,7 +58,7 @@ class DrillOptionsTest {
         "--fault=second-kill --min-insync-replicas=2, use --min-insync-replicas 1",
         "--fault=second-kill --mode=kraft --brokers=4, without a quorum: use --brokers 5",
         "--fault=double-kill --victim=leader, chooses its own victim",
-        "--fault=double-kill --bootstrap=localhost:9092, cannot be used with --bootstrap",
+        "--fault=double-kill --bootstrap-server=localhost:9092, cannot be used with --bootstrap-server",
         "--victims=2, use --fault double-kill or second-kill"
     })
     void twoKillsAreRefusedWhereTheyCannotWork(String words, String error) {
@@ -86,7 +86,7 @@ class DrillOptionsTest {
     }
 
     private static int check(String words) {
-        return CommandLine.populateCommand(new DrillCommand(), ("--check " + words).split(" ", -1))
+        return CommandLine.populateCommand(new DrillCommand(), ("--dry-run " + words).split(" ", -1))
                 .call();
     }
 }

@@ -15,8 +15,8 @@ class DrillTimesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "--pause=90 --expect=1500 --patience=120 --stagger=2000",
-                "--pause=1m30s --expect=1.5s --patience=2m --stagger=2s"
+                "--pause=90 --expect=1500 --timeout=120 --stagger=2000",
+                "--pause=1m30s --expect=1.5s --timeout=2m --stagger=2s"
             })
     void aTimeTakesAUnitAndABareNumberHasTheUnitOfItsOption(String times) {
         DrillOptions options =

@@ -59,12 +59,7 @@ class PromisedDrillFilesTest {
                         ? time.toSeconds()
                         : time.toMillis();
             }
-            // An option can get a new name, so the table has the spelling of the file.
-            String spelling = Stream.of(option.names())
-                    .filter(file.options()::contains)
-                    .findFirst()
-                    .orElse(option.longestName());
-            lines.add(spelling + " " + value);
+            lines.add(option.longestName() + " " + value);
         }
         DrillPlan plan = ((DrillOptions) command.getMixins().get("options")).plan(null, Optional.of(file));
         lines.add("timeout " + plan.timeoutMs() + " ms");

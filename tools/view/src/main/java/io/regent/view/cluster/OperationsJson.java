@@ -37,7 +37,7 @@ final class OperationsJson {
     private static Map<String, ?> plan(OperationsState state, Optional<List<ForeignRate>> lowerRates) {
         return state.plan()
                 .map(head -> new PlanSummary(head, state.status(), state.hasRegentController(), lowerRates))
-                .map(plan -> plan.document(PlanSummary.OlderNames.OF_ENDPOINT))
+                .map(PlanSummary::document)
                 .orElse(Document.of("state", "none"));
     }
 

@@ -18,11 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * Collects the figures of all systems, and builds tables of them. One thread.
- *
- * <p>The {@code goals} in the JSON have no effect on the exit code.
- */
+/** Collects the figures of all systems, and builds tables of them. One thread. */
 final class WorkloadReport {
     static final String REGENT = "Regent";
     static final String FLOOR = "floor";
@@ -206,13 +202,7 @@ final class WorkloadReport {
                 .with("description", workload.description())
                 .with("pace", workload.pace)
                 .with("systems", measured)
-                .with("ratios", withFigures(new Document(), figure -> ratio(workload, figure)))
-                .with(
-                        "goals",
-                        withFigures(
-                                new Document(),
-                                figure -> GoalsField.of(workload, figure)
-                                        .filter(goal -> figuresOf(workload).contains(figure))));
+                .with("ratios", withFigures(new Document(), figure -> ratio(workload, figure)));
     }
 
     private static Document withFigures(Document fields, Function<Figure, Optional<Double>> value) {

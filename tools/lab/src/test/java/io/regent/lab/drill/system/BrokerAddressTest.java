@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 class BrokerAddressTest {
     @Test
     void aBootstrapAddressNeedsHostAndPort() {
-        assertThat(BrokerAddress.parse("--bootstrap", "::1:9092")).isEqualTo(new BrokerAddress(-1, "::1", 9092));
-        assertThatThrownBy(() -> BrokerAddress.parse("--bootstrap", "localhost"))
+        assertThat(BrokerAddress.parse("--bootstrap-server", "::1:9092")).isEqualTo(new BrokerAddress(-1, "::1", 9092));
+        assertThatThrownBy(() -> BrokerAddress.parse("--bootstrap-server", "localhost"))
                 .isInstanceOf(CommandFailure.class);
-        assertThatThrownBy(() -> BrokerAddress.parse("--bootstrap", "localhost:x"))
+        assertThatThrownBy(() -> BrokerAddress.parse("--bootstrap-server", "localhost:x"))
                 .isInstanceOf(CommandFailure.class);
     }
 }

@@ -56,7 +56,7 @@ class WorkloadReportTest {
 
         assertThat(ReportText.cells(whole())).contains("p99 at 1,500 requests a second, µs|800|not sustained|-");
         JsonNode workload = new ObjectMapper().readTree(whole().json()).at("/workloads/0");
-        assertThat(workload.findValuesAsText("p99Micros")).containsExactly("800.0", "2.0");
+        assertThat(workload.findValuesAsText("p99Micros")).containsExactly("800.0");
         assertThat(workload.get("ratios")).isEmpty();
     }
 
@@ -85,7 +85,7 @@ class WorkloadReportTest {
     }
 
     @Test
-    void goalsAreInTheJsonButNotInTheTable() throws IOException {
+    void theTableOfAnIdleClusterComparesProcessorTimeAndMemory() {
         report.add(Workload.IDLE, "Regent", Map.of(Figure.IDLE_CPU, 1_200.0, Figure.RESIDENT, 250.0));
         report.add(Workload.IDLE, "Kafka", Map.of(Figure.IDLE_CPU, 3_600.0, Figure.RESIDENT, 500.0));
 
@@ -93,12 +93,6 @@ class WorkloadReportTest {
                 .contains(
                         "processor time of the busiest broker, ms a minute|1,200|3,600|-|3.00",
                         "resident memory of the largest broker, MB|250|500|-|2.00");
-        assertThat(ReportText.cells(whole()).toString()).doesNotContain("Goal", "missed");
-        assertThat(new ObjectMapper()
-                        .readTree(whole().json())
-                        .at("/workloads/0/goals/" + Figure.RESIDENT.key)
-                        .asDouble())
-                .isEqualTo(2);
     }
 
     @Test

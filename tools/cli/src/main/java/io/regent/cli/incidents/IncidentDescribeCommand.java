@@ -21,9 +21,9 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 /** {@code regent incidents describe}. */
-@Command(name = "describe", aliases = "show", description = "Show each stage of an incident with its time.")
+@Command(name = "describe", description = "Show each stage of an incident with its time.")
 @CommandHelp(effect = Effect.READS, examples = "regent incidents describe 17 --html report.html")
-final class ShowCommand implements Runnable {
+final class IncidentDescribeCommand implements Runnable {
     @Parameters(paramLabel = "NUMBER", description = "The incident, as \"regent incidents\" lists it.")
     private int number;
 

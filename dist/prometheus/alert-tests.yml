@@ -5,14 +5,14 @@ rule_files:
 tests:
   - interval: 1m
     input_series:
-      - {series: 'kafka_server_health_findingcount{job="kafka",instance="host1"}', values: 0x19 1x20}
+      - {series: 'regent_health_findings{job="kafka",instance="host1",code="mappings-high"}', values: _x20 1x20}
     alert_rule_test:
       - {alertname: RegentHealthFindings, eval_time: 20m}
       - alertname: RegentHealthFindings
         eval_time: 22m
         exp_alerts:
-          - exp_labels: {job: kafka, instance: host1, severity: warning}
-            exp_annotations: {runbook_url: "docs/guide/runbook.md#regenthealthfindings", summary: "host1 reports a problem or a warning. Run regent health to see what to do."}
+          - exp_labels: {job: kafka, instance: host1, severity: warning, code: mappings-high}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regenthealthfindings", summary: "host1 reports the finding mappings-high. Run regent health to see what to do."}
 
   - interval: 1m
     input_series:
@@ -222,7 +222,6 @@ tests:
   # A lasting finding hides no later one.
   - interval: 1m
     input_series:
-      - {series: 'kafka_server_health_findingcount{job="kafka",instance="host1"}', values: 1x19 4x20}
       - {series: 'regent_health_findings{job="kafka",instance="host1",code="mappings-high"}', values: 1x40}
       - {series: 'regent_health_findings{job="kafka",instance="host1",code="disk-near-reserve"}', values: _x20 1x20}
       - {series: 'regent_health_findings{job="kafka",instance="host1",code="heap-high"}', values: _x20 1x20}

@@ -12,13 +12,13 @@ groups:
           summary: "No node of the cluster can be scraped. Start the nodes, or check the scrape job."
           runbook_url: docs/guide/runbook.md#regentclusterdown
 
-      # Each code is an alert of its own, so that a lasting finding hides no other. Regent 1.0 exports only the total.
+      # Each code is an alert of its own, so that a lasting finding hides no other.
       - alert: RegentHealthFindings
-        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+|(leader|replica)-damaged|znode-unreadable|zookeeper-server-down|writes-lack-(space|time)|leader-(not-ready|fenced)|config-unread|follower-unreachable|replica-offline"} > 0 or (kafka_server_health_findingcount > 0 unless on (job, instance) regent_health_findings)
+        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+|(leader|replica)-damaged|znode-unreadable|zookeeper-server-down|writes-lack-(space|time)|leader-(not-ready|fenced)|config-unread|follower-unreachable|replica-offline"} > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reports {{ with $labels.code }}the finding {{ . }}{{ else }}a problem or a warning{{ end }}. Run regent health to see what to do."
+          summary: "{{ $labels.instance }} reports the finding {{ $labels.code }}. Run regent health to see what to do."
           runbook_url: docs/guide/runbook.md#regenthealthfindings
 
       # One alert for each code, whose summary lists the nodes. A leader also reports writes-lack-space for the disks of

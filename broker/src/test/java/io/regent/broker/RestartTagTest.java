@@ -44,7 +44,6 @@ class RestartTagTest {
         assertThat(tags).hasSize(1);
         String path = RegistrationTagZnode.PARENT + "/" + tags.getFirst();
         return RegistrationTagZnode.decode(path, zooKeeper.getData(path, false, null))
-                .orElseThrow()
                 .previousEpoch();
     }
 }

@@ -61,42 +61,4 @@ class ShortBrokerTest {
             }
         }
     }
-
-    @Test
-    void staleMarksOfTheOldReleaseAreRemovedAndACurrentOneMovesLeadership() throws Exception {
-        String marks = "{'version':1,'maintenance':[],'drained':[7],'later':1,'short_of_space':%s}".replace("'", "\"");
-        try (TestCluster cluster = new TestCluster(dir)) {
-            cluster.start(2, SHORT);
-            try (var zooKeeper = Curators.connect(cluster.zooKeeperConnect(), 30_000, 30_000, ZkSecurity.NONE)) {
-                zooKeeper
-                        .create()
-                        .creatingParentsIfNeeded()
-                        .forPath(
-                                BrokerMarksZnode.PATH,
-                                marks.formatted("[1,2,3]").getBytes(UTF_8));
-
-                BrokerServer first = cluster.start(1);
-
-                await().atMost(TIMEOUT)
-                        .untilAsserted(() -> assertThat(zooKeeper.getData().forPath(BrokerMarksZnode.PATH))
-                                .asString(UTF_8)
-                                .isEqualTo(marks.formatted("[2]")));
-
-                // Broker 1 now acts like a short broker of 1.0.0, which marks itself and never resigns.
-                try (Admin admin = TestCluster.admin(first)) {
-                    admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2)))))
-                            .all()
-                            .get();
-                }
-                zooKeeper
-                        .setData()
-                        .forPath(BrokerMarksZnode.PATH, marks.formatted("[1]").getBytes(UTF_8));
-                await().atMost(TIMEOUT)
-                        .untilAsserted(() -> assertThat(
-                                        zooKeeper.getData().forPath("/brokers/topics/orders/partitions/0/state"))
-                                .asString(UTF_8)
-                                .contains("\"leader\":2"));
-            }
-        }
-    }
 }

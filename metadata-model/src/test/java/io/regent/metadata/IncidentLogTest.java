@@ -219,7 +219,7 @@ class IncidentLogTest {
     }
 
     @Test
-    void aReaderThatIgnoresTheNewerArraysFindsOnlyStagesThatItKnows() throws BadZnodeException {
+    void allStagesAreStoredInPlainArrays() throws BadZnodeException {
         loseContact(1, 0, 100);
         loseContact(2, 0, 100);
         loseContact(2, 200, 300);
@@ -227,10 +227,26 @@ class IncidentLogTest {
         log = log.with(List.of(new Outage(2, 1_000, OptionalLong.empty(), 3, 5)));
         byte[] data = IncidentsZnode.encode(log);
         assertThat(IncidentsZnode.decode(data)).isEqualTo(log);
+        assertThat(data).asString(UTF_8).doesNotContain("_2");
+    }
 
-        log = IncidentsZnode.decode(
-                new String(data, UTF_8).replace("_2", "_ignored").getBytes(UTF_8));
-        assertThat(only().steps()).extracting(Step::stage).containsExactly(Stage.VERDICT, Stage.ANNOUNCED);
+    @Test
+    void storedArraysThatAreSplitAreJoinedInTheirOrder() throws BadZnodeException {
+        String stored = """
+                {"version":1,"incidents":[{"number":1,"omitted":0,
+                  "totals":[],"totals_2":[{"index":0,"stage":"leaders_back","partitions":4}],
+                  "steps":[{"at":1,"stage":"verdict","node":2,"epoch":20,"partitions":0},
+                           {"at":3,"stage":"announced","node":2,"epoch":20,"partitions":0}],
+                  "steps_2":[{"index":1,"at":2,"stage":"leaders_back","node":2,"epoch":20,"partitions":4}]}],
+                 "incidents_2":[]}
+                """;
+
+        log = IncidentsZnode.decode(stored.getBytes(UTF_8));
+
+        assertThat(only().steps())
+                .extracting(Step::stage)
+                .containsExactly(Stage.VERDICT, Stage.LEADERS_BACK, Stage.ANNOUNCED);
+        assertThat(only().partitions(Stage.LEADERS_BACK)).isEqualTo(4);
     }
 
     @Test

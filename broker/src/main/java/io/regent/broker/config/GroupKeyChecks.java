@@ -22,7 +22,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Checks the keys of consumer and streams groups as Kafka 4.4 does. What Kafka 3.9 refuses too is an error. Other
- * invalid values are replaced by their defaults with a warning, since earlier releases started with them. Stateless.
+ * invalid values are replaced by their defaults with a warning, since Regent 1.3.0 starts with them. Stateless.
  */
 public final class GroupKeyChecks {
     /** The value of one key must not exceed that of another or, if this is strict, must be less. */

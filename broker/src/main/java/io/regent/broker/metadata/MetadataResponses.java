@@ -66,7 +66,7 @@ public final class MetadataResponses {
                 .setOfflineReplicas(offline(partition));
     }
 
-    /** A broker's death is announced before its partitions, and a controller of Regent 0.10 leaves some of them out. */
+    /** Returns the offline replicas. Those of dead brokers are added, because a death is announced before its partitions. */
     private List<Integer> offline(PartitionMetadata partition) {
         for (int replica : partition.replicas()) {
             if (!snapshot.isAlive(replica)) {

@@ -15,7 +15,7 @@ class DownServersTest {
         assertThat(DownServers.isAbout(named, 2, "host1:2181")).isFalse();
         assertThat(DownServers.isAbout(unnamed, 2, "host2:2181")).isTrue();
         assertThat(DownServers.isAbout(unnamed, 1, "host1:2181")).isFalse();
-        assertThat(DownServers.isAbout(HealthFinding.UNCLASSIFIED.of(2), 2, "host2:2181"))
+        assertThat(DownServers.isAbout(new HealthFinding.Kind("sample", "{}").of(2), 2, "host2:2181"))
                 .isFalse();
     }
 }

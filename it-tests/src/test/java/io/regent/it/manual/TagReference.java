@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 final class TagReference {
     private static final String HEADER = """
 
-            | Request | Number | In | Since | Meaning |
-            |---|---|---|---|---|
+            | Request | Number | In | Meaning |
+            |---|---|---|---|
             """;
 
     private TagReference() {}
@@ -23,12 +23,11 @@ final class TagReference {
     static Stream<String> lines(String source) {
         Stream<String> rows = Stream.of(RegentTag.values())
                 .sorted(Comparator.comparing(RegentTag::request).thenComparingInt(RegentTag::number))
-                .map(tag -> "| %s | %s | %s | %s | %s |\n"
+                .map(tag -> "| %s | %s | %s | %s |\n"
                         .formatted(
                                 tag.request(),
                                 tag.number(),
                                 tag.direction().name().toLowerCase(Locale.ROOT),
-                                tag.firstRelease(),
                                 meaningOf(tag, source)));
         return Stream.concat(Stream.of(HEADER), rows);
     }

@@ -12,9 +12,6 @@ import java.util.List;
  * @param clients the clients that are the cause, which only a client that may describe the cluster receives
  */
 public record HealthFinding(Kind kind, List<String> values, List<String> topics, List<String> clients) {
-    /** The kind of a finding from a broker of Regent 1.0.0 or older, which sends only sentences. */
-    public static final Kind UNCLASSIFIED = new Kind("unclassified", "{}");
-
     private static final int NAMED_TOPICS = 10;
 
     /**

@@ -15,7 +15,7 @@ public final class RegentVersion {
 
     private RegentVersion() {}
 
-    /** Returns a version such as {@code 1.1.0}, or {@code unknown} if Maven has not built the resource. */
+    /** Returns a version such as {@code 1.3.0}, or {@code unknown} if Maven has not built the resource. */
     public static String current() {
         return CURRENT;
     }

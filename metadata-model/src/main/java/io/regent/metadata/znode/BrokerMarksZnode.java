@@ -31,7 +31,7 @@ public final class BrokerMarksZnode {
      */
     public static byte[] rewrite(byte[] stored, BrokerMarks marks) {
         try {
-            decodeForController(stored);
+            decode(stored);
         } catch (BadZnodeException absentOrInvalid) {
             return encode(marks);
         }
@@ -62,29 +62,5 @@ public final class BrokerMarksZnode {
                 maintenance,
                 tree.ids("drained"),
                 tree.has("left_maintenance") ? tree.ids("left_maintenance") : new TreeSet<>());
-    }
-
-    /** A short broker of Regent 1.0.0 cannot resign, so the controller treats its mark like maintenance. */
-    public static BrokerMarks decodeForController(byte[] data) throws BadZnodeException {
-        Tree tree = Tree.read(PATH, data, FORMAT_VERSION);
-        return tree.has("short_of_space") ? decode(data).withMaintenance(tree.ids("short_of_space"), 0) : decode(data);
-    }
-
-    /** Filters the field that only Regent 1.0.0 sets. The result is empty if there is nothing to remove. */
-    public static Optional<byte[]> retainShortages(byte[] data, IntPredicate keep) {
-        try {
-            Replicas marked = Replicas.of(Tree.read(PATH, data, FORMAT_VERSION).ids("short_of_space"));
-            Replicas kept = marked.filter(keep);
-            if (kept.equals(marked)) {
-                return Optional.empty();
-            }
-            return Optional.of(Json.rewrite(data, Set.of("short_of_space"), json -> {
-                if (!kept.isEmpty()) {
-                    JsonFields.write(json, "short_of_space", kept);
-                }
-            }));
-        } catch (BadZnodeException absentOrInvalid) {
-            return Optional.empty();
-        }
     }
 }

@@ -18,15 +18,14 @@ import java.util.function.Predicate;
 /**
  * {@code /regent/incidents}: the last incidents. Each write checks its version. No decision depends on it.
  *
- * <p>Regent 0.10 rejects a stage that it does not know, but ignores unknown fields. So newer stages, and incidents that
- * have no others, have arrays of their own.
+ * <p>Regent 1.3.0 and older split each array in two, and also read plain arrays. This version reads both forms.
  */
 public final class IncidentsZnode {
     public static final String PATH = "/regent/incidents";
 
     private static final int FORMAT_VERSION = 1;
 
-    /** The suffix of the arrays that Regent 0.10 ignores. */
+    /** The suffix of the second part of a split array. Each of its elements has its index in the whole list. */
     private static final String NEWER = "_2";
 
     private IncidentsZnode() {}
@@ -34,11 +33,10 @@ public final class IncidentsZnode {
     public static byte[] encode(IncidentLog log) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            writeSplit(
+            JsonFields.writeObjects(
                     json,
                     "incidents",
                     log.incidents(),
-                    each -> each.steps().stream().allMatch(step -> isNewer(step.stage())),
                     each -> write(json, each));
             JsonFields.writeObjects(json, "unconfirmed", log.unconfirmed(), report -> {
                 json.writeNumberField("node", report.node());
@@ -52,16 +50,15 @@ public final class IncidentsZnode {
     private static void write(JsonGenerator json, Incident incident) throws IOException {
         json.writeNumberField("number", incident.number());
         json.writeNumberField("omitted", incident.omitted());
-        writeSplit(
+        JsonFields.writeObjects(
                 json,
                 "totals",
                 incident.partitions().keySet().stream().sorted().toList(),
-                IncidentsZnode::isNewer,
                 stage -> {
                     JsonFields.write(json, "stage", stage);
                     json.writeNumberField("partitions", incident.partitions(stage));
                 });
-        writeSplit(json, "steps", incident.steps(), step -> isNewer(step.stage()), step -> {
+        JsonFields.writeObjects(json, "steps", incident.steps(), step -> {
             json.writeNumberField("at", step.atMs());
             JsonFields.write(json, "stage", step.stage());
             json.writeNumberField("node", step.node());
@@ -78,22 +75,6 @@ public final class IncidentsZnode {
             if (outage.isFoundAtStart()) {
                 json.writeBooleanField("found_at_start", true);
             }
-        });
-    }
-
-    private static boolean isNewer(Stage stage) {
-        return stage.isOfZooKeeper() || stage == Stage.LEADERS_BACK;
-    }
-
-    /** Writes the newer elements into a second array, each with its index in the whole list. */
-    private static <T> void writeSplit(
-            JsonGenerator json, String name, List<T> all, Predicate<T> isNewer, JsonFields.ElementWriter<T> fields)
-            throws IOException {
-        JsonFields.writeObjects(
-                json, name, all.stream().filter(isNewer.negate()).toList(), fields);
-        JsonFields.writeObjects(json, name + NEWER, all.stream().filter(isNewer).toList(), each -> {
-            json.writeNumberField("index", all.indexOf(each));
-            fields.write(each);
         });
     }
 

@@ -20,11 +20,7 @@ import java.util.regex.Pattern;
  * <p>A node that only observes puts {@code observer-} before these names. No version of Regent acts on these.
  *
  * <p>{@code /regent/silence/alive-3} says that node 3 objects if it is accused of being dead. The version of this znode
- * is odd while an accusation stands. Releases up to 1.0.0 neither write nor read it.
- *
- * <p>Format 1 is only read. It has a znode for each silent node, with its broker epoch:
- * {@code /regent/silence/3-2-4711}. A node that knows only that format ignores the newer reports and counts their
- * witnesses, so it reaches fewer verdicts, never more.
+ * is odd while an accusation stands.
  */
 public final class SilenceZnodes {
 
@@ -35,7 +31,6 @@ public final class SilenceZnodes {
     private static final String OBSERVER = "observer-";
     private static final Pattern NODE_ID = Pattern.compile("\\d{1,10}");
     private static final Pattern RING_MEMBER = Pattern.compile("ring1-(\\d+)-(\\p{XDigit}+)");
-    private static final Pattern FORMAT_1 = Pattern.compile("(\\d{1,9})-(\\d{1,9})-\\d{1,18}");
 
     /**
      * What a witness reports in one znode.
@@ -96,13 +91,8 @@ public final class SilenceZnodes {
         return nodeId(child);
     }
 
-    /** The report that a child's name holds, in either format; empty if it stands for something else. */
+    /** The report that a child's name holds; empty if it stands for something else. */
     public static Optional<Report> report(String child) {
-        Matcher old = FORMAT_1.matcher(child);
-        if (old.matches()) {
-            return Optional.of(
-                    new Report(Integer.parseInt(old.group(1)), Map.of(Integer.parseInt(old.group(2)), false)));
-        }
         String[] parts = child.split("-", -1);
         if (parts.length < 2 || !parts[0].equals(FORMAT_2) || nodeId(parts[1]).isEmpty()) {
             return Optional.empty();

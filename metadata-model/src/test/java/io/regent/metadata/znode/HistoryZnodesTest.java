@@ -78,7 +78,7 @@ class HistoryZnodesTest {
         assertThat(ProcessLocksField.encode(new RegistrationTag(7), Set.of("b", "a")))
                 .isEqualTo(data);
         assertThat(ProcessLocksField.decode(TAG, data)).containsOnly("a", "b");
-        assertThat(RegistrationTagZnode.decode(TAG, data)).contains(new RegistrationTag(7));
+        assertThat(RegistrationTagZnode.decode(TAG, data)).isEqualTo(new RegistrationTag(7));
         assertThat(ProcessLocksField.decode(TAG, json("{'version':2,'previous_epoch':7}")))
                 .isEmpty();
     }
@@ -101,14 +101,13 @@ class HistoryZnodesTest {
 
         assertThat(Json.object(json -> RegistrationTagZnode.writeFields(json, new RegistrationTag(epoch))))
                 .isEqualTo(data);
-        assertThat(RegistrationTagZnode.decode(TAG, data)).contains(new RegistrationTag(epoch));
+        assertThat(RegistrationTagZnode.decode(TAG, data)).isEqualTo(new RegistrationTag(epoch));
     }
 
-    /** Older nodes write tags without data, and the znode of known brokers is created without. */
+    /** The znode of known brokers is created without data. */
     @ParameterizedTest
     @NullAndEmptySource
     void noDataMeansThatNothingIsKnown(String data) throws BadZnodeException {
-        assertThat(RegistrationTagZnode.decode(TAG, json(data))).isEmpty();
         assertThat(KnownBrokersZnode.decode(json(data))).isEqualTo(KnownBrokers.NONE);
     }
 
@@ -116,7 +115,7 @@ class HistoryZnodesTest {
     void unknownFieldsAreSkipped() throws BadZnodeException {
         byte[] data = json("{'version':3,'later':{'a':[1]}}");
 
-        assertThat(RegistrationTagZnode.decode(TAG, data)).contains(new RegistrationTag(RegistrationTag.UNCLEAN));
+        assertThat(RegistrationTagZnode.decode(TAG, data)).isEqualTo(new RegistrationTag(RegistrationTag.UNCLEAN));
         assertThat(KnownBrokersZnode.decode(data)).isEqualTo(KnownBrokers.NONE);
     }
 

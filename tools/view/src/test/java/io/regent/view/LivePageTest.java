@@ -1,9 +1,9 @@
 package io.regent.view;
 
-import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.common.HealthFinding;
 import com.google.common.collect.ImmutableMap;
 import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.cluster.insight.AdminEndpoint;
@@ -51,6 +51,7 @@ import org.openqa.selenium.interactions.Actions;
 /** The live page in Chromium, over a cluster that the test plays. */
 @Tag("thorough")
 class LivePageTest {
+    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 
@@ -198,12 +199,12 @@ class LivePageTest {
     void theFindingsOfAllBrokersAreListedAndCountedInTheHeadline() {
         openShop();
         cluster.health = HealthReport.NONE.with(
-                List.of(UNCLASSIFIED.of("node 4 lacks a feature")), List.of(UNCLASSIFIED.of("topics are on hold")));
+                List.of(SAMPLE.of("node 4 lacks a feature")), List.of(SAMPLE.of("topics are on hold")));
         cluster.brokers.warnings.putAll(Map.of(2, "topics are on hold", 3, "the heap of broker 3 is nearly full"));
         browser.open(endpoint.url(), 1400, 900);
 
-        await("#warnings", "Warning: the heap of broker 3 is nearly full. See docs/guide/runbook.md#unclassified");
-        await("#findings", "Node 4 lacks a feature. See docs/guide/runbook.md#unclassified");
+        await("#warnings", "Warning: the heap of broker 3 is nearly full. See docs/guide/runbook.md#sample");
+        await("#findings", "Node 4 lacks a feature. See docs/guide/runbook.md#sample");
         await("#verdict", "The brokers report 2 warnings.");
         assertThat(browser.text("#verdict")).startsWith("The brokers report 1 problem.");
     }
@@ -240,7 +241,7 @@ class LivePageTest {
         cluster.registered = Optional.of(List.of(1, 2, 3));
         setServers(EnsembleServer.State.SERVING, EnsembleServer.State.DOWN, EnsembleServer.State.UNKNOWN);
         String warning = "ZooKeeper server zk2.example:2181 is down";
-        cluster.health = HealthReport.NONE.with(List.of(), List.of(UNCLASSIFIED.of(warning)));
+        cluster.health = HealthReport.NONE.with(List.of(), List.of(SAMPLE.of(warning)));
         cluster.brokers.warnings.putAll(Map.of(2, warning, 3, "the heap of broker 3 is nearly full"));
         browser.open(endpoint.url(), 1400, 900);
 

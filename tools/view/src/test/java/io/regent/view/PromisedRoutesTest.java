@@ -1,9 +1,9 @@
 package io.regent.view;
 
-import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.common.HealthFinding;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
  * A script that was written for a released commit finds every HTTP route, and every field of the JSON with its type.
  */
 class PromisedRoutesTest {
+    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final List<String> JSON_ROUTES = List.of(
             "/cluster",
@@ -78,8 +79,8 @@ class PromisedRoutesTest {
         cluster.health = HealthReport.NONE
                 .withPage(Optional.of("http://127.0.0.1:9600/"))
                 .with(
-                        List.of(UNCLASSIFIED.of("node 4 lacks a feature")),
-                        List.of(UNCLASSIFIED.of("topics are on hold")));
+                        List.of(SAMPLE.of("node 4 lacks a feature")),
+                        List.of(SAMPLE.of("topics are on hold")));
         cluster.findings = List.of(
                 new Finding("code", Finding.Level.ERROR, "Message.", Optional.of("key"), List.of(2), "Remedy."));
         cluster.configure("orders", Map.of());

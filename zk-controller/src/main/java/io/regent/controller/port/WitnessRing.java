@@ -51,9 +51,9 @@ public record WitnessRing(List<Integer> order, Map<Integer, String> racks) {
     }
 
     /**
-     * A witness of an older release waits for a majority of all witnesses, so there is no ring beside it.
+     * Returns the ring, once all witnesses have joined it. One that has not yet waits for a majority of all witnesses.
      *
-     * @param racks the rack of each witness that knows of rings
+     * @param racks the rack of each witness that has joined the ring
      */
     public static WitnessRing of(Set<Integer> witnesses, Map<Integer, String> racks) {
         if (witnesses.size() <= MAX_WITHOUT_RING || !racks.keySet().containsAll(witnesses)) {

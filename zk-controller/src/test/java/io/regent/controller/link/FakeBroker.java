@@ -70,8 +70,6 @@ public final class FakeBroker implements AutoCloseable {
     volatile short highestUpdateMetadata = ApiKeys.UPDATE_METADATA.latestVersion();
     volatile short highestStopReplica = ApiKeys.STOP_REPLICA.latestVersion();
 
-    /** Whether it has an inter-broker protocol below 2.7, and so no features. */
-    volatile boolean hasOldProtocol;
 
     /** Whether it lists Regent's features. */
     volatile boolean supportsFeatures;
@@ -199,13 +197,9 @@ public final class FakeBroker implements AutoCloseable {
                             .setMaxVersion(highest(key)));
         }
         if (knowsBrokers != null) {
-            if (highestApiVersions == ApiKeys.API_VERSIONS.latestVersion()) {
-                if (supportsFeatures) {
+            if (supportsFeatures) {
                     data.supportedFeatures()
                             .add(new ApiVersionsResponseData.SupportedFeatureKey().setName("group.version"));
-                }
-                data.setFinalizedFeaturesEpoch(hasOldProtocol ? -1 : 0);
-                data.apiKeys().add(ApiVersionsResponse.toApiVersion(ApiKeys.ENVELOPE));
             }
             data.apiKeys()
                     .add(new ApiVersion()

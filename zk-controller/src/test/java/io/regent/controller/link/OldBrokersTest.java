@@ -201,7 +201,6 @@ class OldBrokersTest {
         if (isKafka24) {
             broker.becomeKafka24();
         }
-        broker.hasOldProtocol = true;
         broker.knowsBrokers = true;
         broker.unansweredMetadataRequests.set(1);
 

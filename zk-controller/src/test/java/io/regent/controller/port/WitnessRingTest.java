@@ -24,7 +24,7 @@ class WitnessRingTest {
     }
 
     @Test
-    void oneWitnessOfAnOlderReleasePreventsTheRing() {
+    void oneWitnessThatHasNotJoinedPreventsTheRing() {
         assertThat(WitnessRing.of(ContiguousSet.closed(1, 20), Maps.toMap(ContiguousSet.closed(2, 21), id -> "0")))
                 .isEqualTo(WitnessRing.NONE);
     }

@@ -38,7 +38,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param space the replicas whose disk is short of space
  * @param damaged the damaged replicas. A client also receives them among the problems and warnings
  * @param controllerObstacles the codes of what keeps the node from taking over as the controller; absent from Kafka's
- *     brokers and from Regent 1.0.0
+ *     brokers
  * @param page the URL of the node's admin endpoint, if it has one and the client may describe the cluster
  */
 public record HealthReport(

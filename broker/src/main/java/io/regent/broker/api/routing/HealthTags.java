@@ -5,11 +5,8 @@ import static io.regent.broker.api.routing.TaggedFields.structs;
 import static io.regent.metadata.RegentTag.ADMIN_PAGE;
 import static io.regent.metadata.RegentTag.CONTROLLER_OBSTACLES;
 import static io.regent.metadata.RegentTag.HEALTH_DAMAGE;
-import static io.regent.metadata.RegentTag.HEALTH_OBSTACLES;
-import static io.regent.metadata.RegentTag.HEALTH_PROBLEMS;
 import static io.regent.metadata.RegentTag.HEALTH_STALL;
 import static io.regent.metadata.RegentTag.HEALTH_VALUES;
-import static io.regent.metadata.RegentTag.HEALTH_WARNINGS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.regent.broker.replica.DamagedReplica;
@@ -32,8 +29,7 @@ import org.apache.kafka.common.protocol.types.Type;
 /**
  * Encodes a {@link HealthReport} as tagged fields of an ApiVersions response. Pure.
  *
- * <p>Regent 1.0.0 and older write and read only sentences, so a response has both those and the values. A finding
- * carries its wording, so that a command can print the codes of a newer broker. A reader ignores fields that a later
+ * <p>A finding carries its wording, so that a command can print the codes of a newer broker. A reader ignores fields that a later
  * release appends to the report.
  */
 final class HealthTags {
@@ -73,12 +69,12 @@ final class HealthTags {
                 .set("warnings", encode(report.warnings()))
                 .set("all_short", report.space().allShort())
                 .set("short_replicas", replicas);
-        response.unknownTaggedFields()
-                .addAll(List.of(
-                        asLines(report.stalled() ? HEALTH_STALL : HEALTH_OBSTACLES, report.obstacles()),
-                        asLines(HEALTH_PROBLEMS, report.problems()),
-                        asLines(HEALTH_WARNINGS, report.warnings()),
-                        TaggedFields.of(HEALTH_VALUES, values)));
+        if (report.stalled()) {
+            // The readers of Regent 1.3.0 ignore this field if it is empty.
+            String sentences = String.join("\n", HealthFinding.sentences(report.obstacles()));
+            response.unknownTaggedFields().add(new RawTaggedField(HEALTH_STALL.number(), sentences.getBytes(UTF_8)));
+        }
+        response.unknownTaggedFields().add(TaggedFields.of(HEALTH_VALUES, values));
         report.controllerObstacles()
                 .ifPresent(codes -> response.unknownTaggedFields()
                         .add(new RawTaggedField(
@@ -116,8 +112,7 @@ final class HealthTags {
     }
 
     static boolean areIn(ApiVersionsResponseData response) {
-        return response.unknownTaggedFields().stream()
-                .anyMatch(field -> field.tag() >= HEALTH_STALL.number() && field.tag() <= HEALTH_VALUES.number());
+        return TaggedFields.find(response, HEALTH_VALUES).isPresent();
     }
 
     static HealthReport read(ApiVersionsResponseData response) {
@@ -127,12 +122,11 @@ final class HealthTags {
     }
 
     private static HealthReport readFindings(ApiVersionsResponseData response) {
-        boolean stalled = !ofLines(response, HEALTH_STALL).isEmpty();
         Optional<byte[]> bytes = TaggedFields.find(response, HEALTH_VALUES);
         if (bytes.isEmpty()) {
-            return new HealthReport(stalled, ofLines(response, stalled ? HEALTH_STALL : HEALTH_OBSTACLES))
-                    .with(ofLines(response, HEALTH_PROBLEMS), ofLines(response, HEALTH_WARNINGS));
+            return HealthReport.NONE;
         }
+        boolean stalled = TaggedFields.find(response, HEALTH_STALL).isPresent();
         Struct values = REPORT.read(ByteBuffer.wrap(bytes.get()));
         var replicas = structs(values, "short_replicas")
                 .map(id -> new TopicPartition(id.getString("topic"), id.getInt("partition")))
@@ -163,19 +157,6 @@ final class HealthTags {
                         strings(each, "values"),
                         strings(each, "topics"),
                         strings(each, "clients")))
-                .toList();
-    }
-
-    private static RawTaggedField asLines(RegentTag tag, List<HealthFinding> findings) {
-        return new RawTaggedField(
-                tag.number(),
-                String.join("\n", HealthFinding.sentences(findings)).getBytes(UTF_8));
-    }
-
-    private static List<HealthFinding> ofLines(ApiVersionsResponseData response, RegentTag tag) {
-        return TaggedFields.find(response, tag).stream()
-                .flatMap(bytes -> new String(bytes, UTF_8).lines())
-                .map(line -> HealthFinding.UNCLASSIFIED.of(Printable.of(line)))
                 .toList();
     }
 }

@@ -17,7 +17,7 @@ public final class VersionTag {
         response.unknownTaggedFields().add(new RawTaggedField(NODE_VERSION.number(), version.getBytes(UTF_8)));
     }
 
-    /** Returns the version. Kafka's brokers send none, and neither do those of Regent 1.1.0 and older. */
+    /** Returns the version. Kafka's brokers send none. */
     public static Optional<String> in(ApiVersionsResponseData response) {
         return TaggedFields.find(response, NODE_VERSION).map(bytes -> Printable.of(new String(bytes, UTF_8)));
     }

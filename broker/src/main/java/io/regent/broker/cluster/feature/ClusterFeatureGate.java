@@ -170,8 +170,7 @@ public final class ClusterFeatureGate implements FeatureGate {
     }
 
     /**
-     * Adds the features to an ApiVersions response. The features epoch is set only while a feature is enabled, because
-     * older Regent versions treat a broker that reports this epoch as Apache Kafka.
+     * Adds the features to an ApiVersions response. The features epoch is set only while a feature is enabled.
      */
     @Override
     public void describeIn(ApiVersionsResponseData response, short version) {

@@ -32,7 +32,7 @@ public sealed interface ClientReport {
 
     /** Why there is no listing. */
     enum Missing implements ClientReport {
-        /** The broker is Kafka's, or of Regent 1.1.0 or older. */
+        /** The broker is Kafka's. */
         UNSUPPORTED,
         /** The caller lacks DESCRIBE on the cluster. */
         DENIED,

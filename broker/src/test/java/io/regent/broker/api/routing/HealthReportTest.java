@@ -1,6 +1,5 @@
 package io.regent.broker.api.routing;
 
-import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static io.regent.common.HealthFinding.sentences;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +29,7 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.junit.jupiter.api.Test;
 
 class HealthReportTest {
+    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
     private static final class DescribesOrders extends FakeAuthorizer {
         @Override
         public List<AuthorizationResult> authorize(AuthorizableRequestContext context, List<Action> actions) {
@@ -47,7 +47,7 @@ class HealthReportTest {
         HealthReport report = HealthReport.NONE
                 .withPartitionWarnings(warnings("secret", 50))
                 .withPartitionWarnings(warnings("orders", 2))
-                .with(List.of(), List.of(UNCLASSIFIED.of("general")));
+                .with(List.of(), List.of(SAMPLE.of("general")));
 
         assertThat(received(report)).containsExactly("general", "orders-0", "orders-1");
     }
@@ -57,7 +57,7 @@ class HealthReportTest {
         RecentCreators creators = new RecentCreators(Time.SYSTEM);
         creators.add(new Creator("payroll", InetAddress.getLoopbackAddress()));
         HealthReport report =
-                HealthReport.NONE.with(List.of(), List.of(creators.withNames(UNCLASSIFIED.of("Little is left."))));
+                HealthReport.NONE.with(List.of(), List.of(creators.withNames(SAMPLE.of("Little is left."))));
         ApiVersionsResponseData withAllRights = new ApiVersionsResponseData();
         report.addTo(withAllRights, new Access(Optional.empty(), null));
 
@@ -137,16 +137,12 @@ class HealthReportTest {
         assertThat(HealthReport.in(response))
                 .isEqualTo(new HealthReport(false, List.of(obstacle.withTopics(List.of("orders"))))
                         .withSpace(new ReplicaSpace(false, Set.of(orders))));
-        // The remaining fields are all that Regent 1.0.0 writes and reads.
-        response.unknownTaggedFields().removeIf(field -> field.tag() == RegentTag.HEALTH_VALUES.number());
-        assertThat(HealthReport.in(response))
-                .isEqualTo(new HealthReport(false, List.of(UNCLASSIFIED.of("broker 1 is blocked (topic orders)"))));
     }
 
     private static Map<TopicPartition, HealthFinding> warnings(String topic, int partitions) {
         return IntStream.range(0, partitions)
                 .mapToObj(index -> new TopicPartition(topic, index))
-                .collect(Collectors.toMap(partition -> partition, UNCLASSIFIED::of));
+                .collect(Collectors.toMap(partition -> partition, SAMPLE::of));
     }
 
     private static List<String> received(HealthReport report) {

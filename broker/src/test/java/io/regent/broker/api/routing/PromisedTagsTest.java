@@ -81,6 +81,12 @@ class PromisedTagsTest {
     }
 
     @Test
+    void retiredNumbersAreNotReused() {
+        assertThat(Stream.of(RegentTag.values()).map(tag -> tag.request() + " " + tag.number()))
+                .doesNotContain("ApiVersions 20001", "ApiVersions 20002", "ApiVersions 20003");
+    }
+
+    @Test
     void theProductCreatesTaggedFieldsOnlyWithTheNumbersOfRegentTag() throws IOException {
         List<String> creations = new ArrayList<>();
         List<String> foreign = new ArrayList<>();

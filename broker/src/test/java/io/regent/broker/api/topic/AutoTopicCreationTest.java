@@ -1,6 +1,5 @@
 package io.regent.broker.api.topic;
 
-import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static io.regent.common.HealthFinding.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -40,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** When another node is the active controller, clients get the same errors as from that node. */
 class AutoTopicCreationTest {
+    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
     private final List<CreateTopicsRequest> forwarded = new ArrayList<>();
     private final CompletableFuture<CreateTopicsResponse> response = new CompletableFuture<>();
     private final AutoCreatedTopics specs = new AutoCreatedTopics(
@@ -59,7 +59,7 @@ class AutoTopicCreationTest {
 
     @Test
     void aNewTopicWaitsWhileTheBrokerIsShortOfResources() throws Exception {
-        shortages.add(UNCLASSIFIED.of("the heap is nearly full"));
+        shortages.add(SAMPLE.of("the heap is nearly full"));
         CompletableFuture<Map<String, Errors>> refused = creation.create(List.of("orders"));
         assertThat(forwarded).isEmpty();
         assertThat(verdicts(refused)).containsExactly(Map.entry("orders", Errors.LEADER_NOT_AVAILABLE));
@@ -71,7 +71,7 @@ class AutoTopicCreationTest {
 
     @Test
     void aShortageHoldsBackNeitherInternalTopicsNorASmallCluster() {
-        shortages.add(UNCLASSIFIED.of("the heap is nearly full"));
+        shortages.add(SAMPLE.of("the heap is nearly full"));
         var unused = creation.create(List.of("__transaction_state"));
 
         assertThat(forwarded).hasSize(1);

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts the groups whose feature is off, as when an older controller has removed it. Their members are refused
+ * Converts the groups whose feature is off, as when a Kafka controller has removed it. Their members are refused
  * anyway, and compaction would keep their records forever. Thread-safe; no call blocks.
  */
 public final class OrphanedGroups {

@@ -1,13 +1,14 @@
 package io.regent.broker.budget;
 
-import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.common.HealthFinding;
 import io.regent.broker.log.FakeTime;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
 
 class RecentCreatorsTest {
+    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
     private final FakeTime time = new FakeTime(0);
     private final RecentCreators creators = new RecentCreators(time);
 
@@ -22,7 +23,7 @@ class RecentCreatorsTest {
         }
 
         assertThat(add("producer-1")).isTrue();
-        assertThat(creators.withNames(UNCLASSIFIED.of("")).sentence())
+        assertThat(creators.withNames(SAMPLE.of("")).sentence())
                 .contains("from 'producer-*' at 127.0.0.1 (90), 'producer-1' at 127.0.0.1 (2)");
     }
 
@@ -31,7 +32,7 @@ class RecentCreatorsTest {
         for (int i = 0; i < 1_000; i++) {
             assertThat(add(Character.toString(0x4e00 + i))).isEqualTo(i < 256);
         }
-        assertThat(creators.withNames(UNCLASSIFIED.of("")).sentence())
+        assertThat(creators.withNames(SAMPLE.of("")).sentence())
                 .contains("from various clients at 127.0.0.1 (744)");
 
         time.sleep(330_000);
@@ -43,7 +44,7 @@ class RecentCreatorsTest {
     void aClientIdIsShortenedAndCannotForgeALine() {
         assertThat(add("x\n" + "y".repeat(30_000))).isTrue();
 
-        assertThat(creators.withNames(UNCLASSIFIED.of("")).sentence())
+        assertThat(creators.withNames(SAMPLE.of("")).sentence())
                 .doesNotContain("\n")
                 .hasSizeLessThan(200);
     }

@@ -27,7 +27,6 @@ public final class BackupFiles {
     private static final String BACKUP = "backup";
     private static final String LISTING = "listing";
     private static final Map<String, Integer> FORMATS = Map.of(BACKUP, 1, LISTING, 3);
-    private static final int FORMAT_WITHOUT_OFFLOADED = 2;
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
 
@@ -50,25 +49,18 @@ public final class BackupFiles {
     }
 
     public static void write(Path file, Backup backup) {
-        write(file, BACKUP, FORMATS.get(BACKUP), backup);
+        write(file, BACKUP, backup);
     }
 
-    /** Uses the oldest format that holds the listing, because the hosts of a restore may have different releases. */
     public static void write(Path file, Listing listing) {
-        if (listing.logs().stream().anyMatch(Listing.Log::offloaded)) {
-            write(file, LISTING, FORMATS.get(LISTING), listing);
-            return;
-        }
-        JsonNode content = JSON.valueToTree(listing);
-        content.path("logs").forEach(log -> ((ObjectNode) log).remove("offloaded"));
-        write(file, LISTING, FORMAT_WITHOUT_OFFLOADED, content);
+        write(file, LISTING, listing);
     }
 
-    private static void write(Path file, String kind, int format, Object content) {
+    private static void write(Path file, String kind, Object content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             try (JsonGenerator json = JSON.createGenerator(new GZIPOutputStream(bytes))) {
-                json.writeObject(Document.of("regent", kind).with("format", format));
+                json.writeObject(Document.of("regent", kind).with("format", FORMATS.get(kind)));
                 json.writeObject(content);
             }
             DurableFiles.write(file, bytes.toByteArray());

@@ -161,8 +161,7 @@ final class DetectionChecks {
             }
             long ms = HeartbeatTimeouts.KILLED_MS
                     + (lacksThirdNode ? RollCalls.MAX_WAIT_MS + Accusation.OBJECTION_MS : 0);
-            String by = "its closed connections" + (lacksThirdNode ? " if both nodes are newer than Regent 1.0.0" : "");
-            return new Notice(Optional.of(ms), by, Optional.empty(), "");
+            return new Notice(Optional.of(ms), "its closed connections", Optional.empty(), "");
         }
         long witnesses = watchers.stream()
                 .filter(node -> !says(node, RegentConfigs.SILENCE_TIMEOUT_MS_CONFIG, "0"))

@@ -37,7 +37,7 @@ public record Contender(int id, Kind kind, boolean isPreferred, State state, Opt
     /** Returns this standby as its own report shows it. Kafka's brokers send none, and always run. */
     Contender reporting(HealthReport report) {
         if (report.controllerObstacles().isEmpty()) {
-            return isKafka() ? this : in(State.UNKNOWN, "Regent 1.0.0 and older do not report their state");
+            return isKafka() ? this : in(State.UNKNOWN, "it does not report its state");
         }
         List<String> codes = report.controllerObstacles().get();
         if (codes.contains(HealthReport.NO_CONTROLLER_ROLE)) {

@@ -29,14 +29,11 @@ import org.apache.zookeeper.Op;
  *
  * <p>A Regent node is nominated in an ephemeral znode, because {@code regent.controller.preferred} changes only with a
  * restart. It is then the only preferred node until it has taken over. For a Kafka broker, the move deletes
- * {@code /controller} until that broker wins, and Regent's nodes let Kafka's brokers go first. For a node of unknown
- * state it tries the nomination for 3 s, and then the deletions. It fails after ten lost elections or its timeout, and
+ * {@code /controller} until that broker wins, and Regent's nodes let Kafka's brokers go first.
+ * The move fails after ten lost elections or its timeout, and
  * names the controller. The new controller applies {@code auto.leader.rebalance.enable} as usual.
  */
 public final class ControllerMove {
-    /** How long a node that may be too old for a nomination gets, before elections are forced. */
-    private static final Duration NOMINATION_TIME = Duration.ofSeconds(3);
-
     private final OperatedCluster cluster;
     private final MovePlan plan;
     private final Duration timeout;
@@ -80,20 +77,20 @@ public final class ControllerMove {
     }
 
     private Result move() throws InterruptedException {
-        await(timeout, step -> step.stage() == RaceStep.Stage.FOUND);
+        await(step -> step.stage() == RaceStep.Stage.FOUND);
         if (!holder().equals(Optional.of(plan.from()))) {
             throw new CommandFailure(
                     "the controller has just changed, or ZooKeeper does not respond; nothing was changed, try again");
         }
         if (plan.nominee().isPresent()) {
             nominate(plan.nominee().get());
-            awaitTakeover();
+            await(step -> endsRace(step) && hasMoved());
         } else if (hasRegentNodes()) {
             // They give a nominated Kafka broker a head start.
             nominate(plan.successorIds().getFirst());
         }
         int elections = 0;
-        while (plan.mayForceElections()
+        while (plan.nominee().isEmpty()
                 && !hasMoved()
                 && holder().isPresent()
                 && left().isPositive()
@@ -129,16 +126,10 @@ public final class ControllerMove {
         write(List.of(ZnodeAcls.create(RegentNodeZnodes.nominationPath(id), new byte[0], CreateMode.EPHEMERAL)));
     }
 
-    private void awaitTakeover() throws InterruptedException {
-        if (!plan.mayForceElections() || await(NOMINATION_TIME, step -> step.stage() == RaceStep.Stage.GONE)) {
-            await(timeout, step -> endsRace(step) && (hasMoved() || plan.mayForceElections()));
-        }
-    }
-
     /** The check of the epoch keeps a repeated or late call from deleting the znode of a successor. */
     private void forceElection(Holder active) throws InterruptedException {
         write(List.of(Op.check(ControllerEpochZnode.PATH, active.epochVersion()), Op.delete(ControllerZnode.PATH, -1)));
-        await(timeout, step -> endsRace(step) && !step.holder().equals(Optional.of(active)));
+        await(step -> endsRace(step) && !step.holder().equals(Optional.of(active)));
     }
 
     /** A conflict means that the write is no longer needed, as when it took effect and its reply was lost. */
@@ -163,17 +154,17 @@ public final class ControllerMove {
         };
     }
 
-    /** Prints the steps up to the awaited one. Returns false if the time is up, or nothing happens within the limit. */
-    private boolean await(Duration limit, Predicate<RaceStep> isAwaited) throws InterruptedException {
+    /** Prints the steps up to the awaited one, or until the time is up. */
+    private void await(Predicate<RaceStep> isAwaited) throws InterruptedException {
         while (true) {
-            Optional<RaceStep> step = watch.next(Comparators.min(limit, left()));
+            Optional<RaceStep> step = watch.next(left());
             if (step.isEmpty()) {
-                return false;
+                return;
             }
             steps.add(step.get());
             output.note(step.get().line());
             if (isAwaited.test(step.get())) {
-                return true;
+                return;
             }
         }
     }

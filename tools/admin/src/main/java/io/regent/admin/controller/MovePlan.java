@@ -72,11 +72,6 @@ public record MovePlan(Holder from, List<Contender> successors) {
                 .map(Contender::id);
     }
 
-    /** Whether open elections may be needed. A node of unknown state may be too old to notice its nomination. */
-    boolean mayForceElections() {
-        return nominee().isEmpty() || successors.getFirst().state() == Contender.State.UNKNOWN;
-    }
-
     public List<Integer> successorIds() {
         return Lists.transform(successors, Contender::id);
     }
@@ -86,8 +81,7 @@ public record MovePlan(Holder from, List<Contender> successors) {
                 + Cells.list(successorIds()) + " wins the election, at most " + MAX_ELECTIONS + " times. "
                 + ELECTION_COST;
         return nominee()
-                .map(id -> "Would ask node " + id + " to take over from node " + from.id() + "."
-                        + (mayForceElections() ? " If it does not, the command would " + elections : ""))
+                .map(id -> "Would ask node " + id + " to take over from node " + from.id() + ".")
                 .orElse("Would " + elections);
     }
 }

@@ -118,11 +118,9 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
 
     /** A broker that no client has asked only warns of what another reports as a problem. */
     public List<HealthFinding> warnings() {
-        Set<HealthFinding> problems = problems().stream()
-                .flatMap(problem -> Stream.of(problem, asOfOlderBroker(problem)))
-                .collect(Collectors.toSet());
+        Set<HealthFinding> problems = Set.copyOf(problems());
         return FollowerDelays.oncePerFollower(DownServers.oncePerServer(merged(HealthReport::warnings))).stream()
-                .filter(warning -> !problems.contains(warning) && !problems.contains(asOfOlderBroker(warning)))
+                .filter(warning -> !problems.contains(warning))
                 .toList();
     }
 
@@ -131,19 +129,9 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
     }
 
     private List<HealthFinding> merged(Function<HealthReport, List<HealthFinding>> kind) {
-        List<HealthFinding> all = pending.stream()
+        return pending.stream()
                 .flatMap(report -> kind.apply(report.join()).stream())
                 .distinct()
                 .toList();
-        Set<HealthFinding> repeated = all.stream()
-                .filter(finding -> !finding.kind().equals(HealthFinding.UNCLASSIFIED))
-                .map(HealthReports::asOfOlderBroker)
-                .collect(Collectors.toSet());
-        return all.stream().filter(finding -> !repeated.contains(finding)).toList();
-    }
-
-    /** Returns the finding as it arrives from a broker that sends no codes. */
-    private static HealthFinding asOfOlderBroker(HealthFinding finding) {
-        return HealthFinding.UNCLASSIFIED.of(finding.sentence());
     }
 }

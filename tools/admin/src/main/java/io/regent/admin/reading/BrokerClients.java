@@ -31,7 +31,7 @@ public sealed interface BrokerClients {
      */
     record Unknown(String code, String reason) implements BrokerClients {
         public static final Unknown UNSUPPORTED =
-                new Unknown("unsupported", "Kafka, and Regent up to 1.1.0, keep no list of clients");
+                new Unknown("unsupported", "Kafka keeps no list of clients");
         public static final Unknown DENIED = new Unknown("denied", "the user lacks DESCRIBE on the cluster");
         static final Unknown STALLED = new Unknown("stalled", "a disk has stalled");
         static final Unknown DOWN = new Unknown("down", "down");

@@ -10,11 +10,11 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The program that a node runs. Kafka's brokers and those of Regent 1.1.0 and older do not name their version, so it is
+ * The program that a node runs. Kafka's brokers do not name their version, so it is
  * narrowed down by what they support. Immutable.
  *
  * @param name {@link #REGENT} or {@link #KAFKA}
- * @param version a release such as "1.1.0", or a range such as "3.9.x" or "3.5 to 3.6"; empty if it is not known
+ * @param version a release such as "1.3.0", or a range such as "3.9.x" or "3.5 to 3.6"; empty if it is not known
  * @param isExact whether the version is a single release
  */
 public record Software(String name, Optional<String> version, boolean isExact) {
@@ -29,12 +29,10 @@ public record Software(String name, Optional<String> version, boolean isExact) {
         }
     }
 
-    private static final Marker KAFKA_39 = new Marker(ApiKeys.FETCH, 17, "3.9.x");
-
     /** The newest comes first. None of them depends on {@code inter.broker.protocol.version}. */
     private static final List<Marker> MARKERS = List.of(
             new Marker(ApiKeys.PRODUCE, 12, "4.0 or newer"),
-            KAFKA_39,
+            new Marker(ApiKeys.FETCH, 17, "3.9.x"),
             new Marker(ApiKeys.PRODUCE, 11, "3.8.x"),
             new Marker(ApiKeys.PRODUCE, 10, "3.7.x"),
             new Marker(ApiKeys.FETCH, 15, "3.5 to 3.6"),
@@ -57,13 +55,7 @@ public record Software(String name, Optional<String> version, boolean isExact) {
         if (HealthReport.isIn(response)) {
             return VersionTag.in(response)
                     .map(Software::regent)
-                    .orElseGet(() -> olderRegent(HealthReport.in(response)));
-        }
-        // Kafka 3.9 lists Envelope in ZooKeeper mode, and lacks LeaderAndIsr in KRaft mode.
-        if (KAFKA_39.isIn(response)
-                && response.apiKeys().find(ApiKeys.LEADER_AND_ISR.id) != null
-                && response.apiKeys().find(ApiKeys.ENVELOPE.id) == null) {
-            return new Software(REGENT, Optional.of("0.9.0 or older"), false);
+                    .orElseGet(() -> new Software(REGENT, Optional.empty(), false));
         }
         return new Software(
                 KAFKA,
@@ -72,11 +64,6 @@ public record Software(String name, Optional<String> version, boolean isExact) {
                         .findFirst()
                         .map(Marker::releases),
                 false);
-    }
-
-    private static Software olderRegent(HealthReport report) {
-        return new Software(
-                REGENT, Optional.of(report.controllerObstacles().isPresent() ? "1.1.x" : "0.10.0 to 1.0.0"), false);
     }
 
     /** Returns the JSON fields of a node's software. They are null as far as it is not known. */

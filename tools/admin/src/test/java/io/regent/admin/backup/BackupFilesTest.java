@@ -19,12 +19,7 @@ class BackupFilesTest {
     Path directory;
 
     @Test
-    void aListingWithoutOffloadedRecordsStaysReadableForOlderReleases() throws IOException {
-        assertThat(written(log(0, false))).contains("\"format\":2").doesNotContain("offloaded");
-    }
-
-    @Test
-    void oneOffloadedLogNeedsTheNewerFormat() throws IOException {
+    void aListingSaysWhichLogsAreOffloaded() throws IOException {
         assertThat(written(log(0, false), log(1, true))).contains("\"format\":3");
     }
 

@@ -36,8 +36,7 @@ class DetectionChecksTest {
         given.with("regent.failure.heartbeat.timeout.ms", "1000");
 
         assertThat(finding("broker-killed", 1).message())
-                .contains("closed connections")
-                .doesNotContain("1.0.0");
+                .contains("closed connections", " 10 ms");
     }
 
     @Test

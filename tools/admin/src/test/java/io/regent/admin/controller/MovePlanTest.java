@@ -23,14 +23,14 @@ class MovePlanTest {
     }
 
     @Test
-    void electionsAreForcedOnlyForKafkaAndOlderNodes() {
+    void electionsAreForcedOnlyForKafka() {
         assertThat(plan(Optional.empty(), KAFKA, REGENT).preview())
                 .isEqualTo("Would ask node 3 to take over from node 1.");
         assertThat(plan(Optional.of(2), KAFKA, REGENT).preview())
                 .startsWith("Would delete /controller until node 2")
                 .contains("at most 10 times", "minutes in a large Kafka cluster");
         assertThat(plan(Optional.of(3), REGENT.reporting(HealthReport.NONE)).preview())
-                .contains("ask node 3", "delete /controller");
+                .isEqualTo("Would ask node 3 to take over from node 1.");
     }
 
     @Test

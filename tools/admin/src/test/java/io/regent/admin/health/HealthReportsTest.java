@@ -1,6 +1,5 @@
 package io.regent.admin.health;
 
-import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,9 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class HealthReportsTest {
+    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
 
     private static final HealthReport HELD_UP =
-            new HealthReport(false, List.of(UNCLASSIFIED.of("broker 1 holds up writes")));
+            new HealthReport(false, List.of(SAMPLE.of("broker 1 holds up writes")));
 
     private static HealthReport afterAnObstacle(CompletableFuture<HealthReport> second) {
         return HealthReports.confirmed(
@@ -57,15 +57,13 @@ class HealthReportsTest {
     }
 
     @Test
-    void aFindingThatOldAndNewBrokersReportAppearsOnceWithItsCode() {
+    void aFindingThatSeveralBrokersReportAppearsOnceWithItsHighestLevel() {
         HealthFinding.Kind held = new HealthFinding.Kind("held", "{} is held");
-        HealthReport old = HealthReport.NONE.with(
-                List.of(),
-                List.of(UNCLASSIFIED.of("a is held"), UNCLASSIFIED.of("b is held"), UNCLASSIFIED.of("other")));
-        HealthReport current = HealthReport.NONE.with(List.of(held.of("b")), List.of(held.of("a")));
-        HealthReports reports = HealthReports.of(List.of(old, current, current));
+        HealthReport warns = HealthReport.NONE.with(List.of(), List.of(held.of("a"), held.of("b")));
+        HealthReport fails = HealthReport.NONE.with(List.of(held.of("b")), List.of(held.of("a")));
+        HealthReports reports = HealthReports.of(List.of(warns, fails, fails));
 
         assertThat(reports.problems()).containsExactly(held.of("b"));
-        assertThat(reports.warnings()).containsExactly(UNCLASSIFIED.of("other"), held.of("a"));
+        assertThat(reports.warnings()).containsExactly(held.of("a"));
     }
 }

@@ -20,7 +20,7 @@ class StopVerdictTest {
     @Test
     void aZooKeeperServerThatIsDownIsNamedOnceAndTheStopStaysSafe() {
         HealthFinding down = DownServers.warning(2, 3, "host2:2181");
-        HealthReport report = HealthReport.NONE.with(List.of(), List.of(down, HealthFinding.UNCLASSIFIED.of("other")));
+        HealthReport report = HealthReport.NONE.with(List.of(), List.of(down, new HealthFinding.Kind("sample", "{}").of("other")));
         StopVerdict verdict = new StopVerdict(
                 new TreeSet<>(Set.of(1)),
                 Set.of(),

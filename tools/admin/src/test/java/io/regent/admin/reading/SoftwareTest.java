@@ -42,16 +42,9 @@ class SoftwareTest {
                 .setApiKeys(ApiVersionsResponse.collectApis(ApiKeys.apisForListener(ListenerType.ZK_BROKER), false));
         assertThat(Software.in(response).text()).isEqualTo("Kafka 3.9.x");
 
-        response.apiKeys().remove(response.apiKeys().find(ApiKeys.ENVELOPE.id));
-        assertThat(Software.in(response).text()).isEqualTo("Regent 0.9.0 or older");
-
-        response.unknownTaggedFields().add(new RawTaggedField(20_001, new byte[0]));
-        assertThat(Software.in(response).text()).isEqualTo("Regent 0.10.0 to 1.0.0");
-
         // A report without findings is four empty arrays and a flag.
         response.unknownTaggedFields().add(new RawTaggedField(20_004, new byte[17]));
-        response.unknownTaggedFields().add(new RawTaggedField(20_005, new byte[0]));
-        assertThat(Software.in(response).text()).isEqualTo("Regent 1.1.x");
+        assertThat(Software.in(response).text()).isEqualTo("Regent");
 
         VersionTag.addTo(response, "7.0.1");
         assertThat(Software.in(response).text()).isEqualTo("Regent 7.0.1");

@@ -50,7 +50,7 @@ final class FeatureListCommand implements Runnable {
                     .result(
                             documents.isEmpty()
                                     ? List.of(
-                                            "The broker that responded supports no features. It runs Apache Kafka or an older version of Regent.")
+                                            "The broker that responded supports no features. It runs Apache Kafka.")
                                     : table.lines(),
                             Map.of("features", documents));
         }

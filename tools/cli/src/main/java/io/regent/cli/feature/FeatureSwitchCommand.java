@@ -43,7 +43,7 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
 
         @Override
         String consequence(Set<String> named, Set<String> enabled) {
-            return "Apache Kafka and older versions of Regent cannot join the cluster while a feature is enabled.";
+            return "Apache Kafka cannot join the cluster while a feature is enabled.";
         }
     }
 
@@ -67,7 +67,7 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
             if (!alreadyOff.isEmpty()) {
                 sentences.add(
                         "This command converted no groups of what was already off: " + String.join(", ", alreadyOff)
-                                + ". If an older controller has removed a feature, see docs/reference/features.md.");
+                                + ". If a Kafka controller has removed a feature, see docs/reference/features.md.");
             }
             Set<String> others = Sets.difference(enabled, named);
             if (!others.isEmpty()) {
@@ -156,6 +156,6 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
         }
         return " (the controller, node "
                 + cluster.metadata(List.of()).data().controllerId()
-                + ", runs Apache Kafka or an older version of Regent)";
+                + ", runs Apache Kafka)";
     }
 }

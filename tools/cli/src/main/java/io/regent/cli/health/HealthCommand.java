@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
 /**
  * {@code regent health}.
  *
- * <p>The command searches ZooKeeper itself for znodes of another identity, so it also finds them beside older brokers.
+ * <p>The command searches ZooKeeper itself for znodes of another identity.
  * Without {@code --zookeeper}, it does so only if the broker shows {@code zookeeper.set.acl=true}, and if the command
  * has TLS for ZooKeeper whenever the broker has. That question needs DESCRIBE_CONFIGS on the cluster, or the authorizer
  * logs a denial. The search sees credentials only with the brokers' or the super user's login. It needs no login
@@ -278,7 +278,7 @@ public final class HealthCommand implements Callable<Integer> {
                 .orTimeout(shareOfTimeout(ZNODES_PERCENT).toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** The command reads ZooKeeper itself, because brokers of an older release must learn of this before they stop. */
+    /** Searches ZooKeeper for znodes of another identity, which would keep a broker from starting again. */
     private Optional<Lockout> lockout(ClientOptions.Target target) {
         return read(target, Discovery::hasReachableAcls, OperatedCluster::lockout);
     }

@@ -1,6 +1,5 @@
 package io.regent.cli.health;
 
-import static io.regent.common.HealthFinding.UNCLASSIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the commands say about a cluster that loses its brokers. */
 @Tag("thorough")
 class HealthTest {
+    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
     /** The default of {@code offsets.topic.num.partitions}. */
     private static final int OFFSETS_PARTITIONS = 50;
 
@@ -442,7 +442,7 @@ class HealthTest {
 
     @Test
     void aStallIsAlwaysNamedAndALeadersOtherReasonsIfNothingElseIsWrong() {
-        HealthReport fenced = new HealthReport(false, List.of(UNCLASSIFIED.of("broker 1 is fenced")));
+        HealthReport fenced = new HealthReport(false, List.of(SAMPLE.of("broker 1 is fenced")));
 
         assertThat(problems(Optional.of(1), HealthReport.NONE, fenced)).containsExactly("broker 1 is fenced");
         assertThat(problems(Optional.empty(), fenced, HealthReport.ofStall(2)))

@@ -286,7 +286,6 @@ public final class Drill {
                 context.observer().observeWithout(casualties.brokersIn(before)).orElse(before);
         FailureRules rules = new FailureRules(
                 DrillClients.settingsOf(cluster.clients(), casualties.victim().id()),
-                // A second kill needs a temporary cluster, whose last broker is never of an older release.
                 before.live().size() + (casualties.killedBefore().isPresent() ? 1 : 0),
                 context.workload().replicationFactor(),
                 context.workload().minInsyncReplicas());

@@ -111,12 +111,12 @@ public record FeatureUpdates(Term term) {
         List<String> reasons = new ArrayList<>();
         now.registrations().stream()
                 .filter(broker -> !feature.isSupportedBy(broker))
-                .forEach(broker -> reasons.add("broker " + broker.id() + " runs "
-                        + (broker.tag().isPresent() ? "" : "Apache Kafka or ") + "an older version of Regent"));
+                .forEach(broker -> reasons.add("broker " + broker.id()
+ + (broker.tag().isPresent() ? " does not support it" : " runs Apache Kafka")));
         controllers.stream()
                 .filter(node -> !feature.isSupportedBy(node))
                 .forEach(node -> reasons.add("controller " + node.id()
-                        + " runs an older version of Regent or has an inter.broker.protocol.version below 2.8"));
+                        + " has an inter.broker.protocol.version below 2.8"));
         // Clients that wait for the feature try again if brokers are merely offline.
         ErrorCode error = reasons.isEmpty() ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_UPDATE_VERSION;
         now.topic(OFFSETS).stream()

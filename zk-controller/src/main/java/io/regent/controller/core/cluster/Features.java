@@ -16,7 +16,7 @@ import java.util.Optional;
  * the releases before that do not have it. Finalized features stay where versioning was enabled already, and Regent's
  * own always stay. An invalid znode is left alone until it is repaired. Pure.
  *
- * <p>Older nodes do not check the features before they create {@code /controller}, so newer nodes cannot keep them out.
+ * <p>Kafka's brokers do not check the features before they create {@code /controller}, so Regent cannot keep them out.
  * If such a controller removes the features, coordinators of this version drop the members of the new groups and
  * convert them. Groups of other coordinators keep their new records. The next controller of this version restores the
  * format of the znode.

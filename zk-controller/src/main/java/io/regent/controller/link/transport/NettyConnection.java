@@ -49,8 +49,6 @@ final class NettyConnection implements BrokerConnection {
     /** The first version in which a request can forbid the creation of topics. */
     private static final short METADATA_LOWEST = 4;
 
-    private static final short API_VERSIONS_OF_KAFKA_39 = 4;
-
     /**
      * The interval between keep-alive requests. It is far below any usual {@code connections.max.idle.ms} or
      * {@code connections.max.reauth.ms}.
@@ -243,19 +241,9 @@ final class NettyConnection implements BrokerConnection {
         return highest < Math.max(lowest, theirs.minVersion()) ? Optional.empty() : Optional.of(highest);
     }
 
-    /**
-     * Whether the broker is Apache Kafka's, judged by its ApiVersions response. In ZooKeeper mode, a broker that
-     * supports features is Regent's. Any other broker is Kafka's if it reports an epoch of finalized features, lacks
-     * the ApiVersions version of Kafka 3.9, or lists Envelope. The last test finds Kafka 3.9 with an inter-broker
-     * protocol below 2.7, which has no such epoch.
-     */
+    /** Whether the broker is Apache Kafka's. In ZooKeeper mode, only Regent's brokers support features. */
     private boolean isApacheKafka() {
-        if (versions.data().supportedFeatures().find(Feature.GROUP.key()) != null) {
-            return false;
-        }
-        return versions.data().finalizedFeaturesEpoch() != ApiVersionsResponse.UNKNOWN_FINALIZED_FEATURES_EPOCH
-                || version(ApiKeys.API_VERSIONS, API_VERSIONS_OF_KAFKA_39).isEmpty()
-                || versions.apiVersion(ApiKeys.ENVELOPE.id) != null;
+        return versions.data().supportedFeatures().find(Feature.GROUP.key()) == null;
     }
 
     @Override

@@ -201,7 +201,7 @@ final class ControllerWatches {
                 handle -> reader.readCopy(
                                 handle,
                                 BrokerMarksZnode.PATH,
-                                znode -> BrokerMarksZnode.decodeForController(znode.data()))
+                                znode -> BrokerMarksZnode.decode(znode.data()))
                         .thenApply(copy -> copy.content().orElse(BrokerMarks.NONE)),
                 found -> new StoreEvent.Observed(new Event.MarksObserved(found)));
         plan = addImagePart(

@@ -33,7 +33,7 @@ record RegisteredBrokersReader(ZnodeReader reader, AdminZnodeReaders registratio
                                         found.listedControllers()))));
     }
 
-    private CompletableFuture<List<Found<Optional<RegistrationTag>>>> tags(ZkHandle handle, List<String> names) {
+    private CompletableFuture<List<Found<RegistrationTag>>> tags(ZkHandle handle, List<String> names) {
         List<String> paths = names.stream()
                 .map(name -> RegistrationTagZnode.PARENT + "/" + name)
                 .toList();
@@ -41,11 +41,11 @@ record RegisteredBrokersReader(ZnodeReader reader, AdminZnodeReaders registratio
     }
 
     private static List<BrokerRegistration> withTags(
-            List<BrokerRegistration> brokers, List<Found<Optional<RegistrationTag>>> tags) {
-        Map<Long, Optional<RegistrationTag>> byEpoch = new HashMap<>();
+            List<BrokerRegistration> brokers, List<Found<RegistrationTag>> tags) {
+        Map<Long, RegistrationTag> byEpoch = new HashMap<>();
         tags.forEach(tag -> byEpoch.put(tag.znode().czxid(), tag.content()));
         return brokers.stream()
-                .map(broker -> byEpoch.getOrDefault(broker.epoch(), Optional.empty())
+                .map(broker -> Optional.ofNullable(byEpoch.get(broker.epoch()))
                         .map(broker::withTag)
                         .orElse(broker))
                 .toList();

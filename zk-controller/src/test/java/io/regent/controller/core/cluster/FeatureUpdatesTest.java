@@ -121,8 +121,8 @@ class FeatureUpdatesTest {
                 .contains(
                         "broker 2 is offline",
                         "broker 3 runs Apache Kafka",
-                        "broker 4 runs an older",
-                        "controller 9 runs an older")
+                        "broker 4 does not support it",
+                        "controller 9 has an inter.broker.protocol.version below 2.8")
                 .doesNotContain("broker 1", "controller 8");
         assertThat(features().active()).isEmpty();
     }

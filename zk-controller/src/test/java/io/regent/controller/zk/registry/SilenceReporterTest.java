@@ -142,8 +142,8 @@ class SilenceReporterTest {
     }
 
     @Test
-    void reportsInTheFirstFormatCountButShowNoHang() {
-        assertThat(SilenceReporter.reports(List.of("1", "1-2-4711", "1-4-5", "3", "v2-3-2h", "9-2-4711")))
+    void onlyTheReportsOfWitnessesCount() {
+        assertThat(SilenceReporter.reports(List.of("1", "v2-1-2-4", "3", "v2-3-2h", "v2-9-2")))
                 .isEqualTo(new SilenceReports(Map.of(
                         1,
                         Set.of(BROKER_2, new PeerWatch.Silent(4, false)),

@@ -84,7 +84,7 @@ abstract class BrokerRemovalContract {
         assertThat(tags()).singleElement().satisfies(tag -> {
             assertThat(tag.czxid()).isEqualTo(epoch);
             assertThat(RegistrationTagZnode.decode(tag.path(), tag.data()))
-                    .contains(new RegistrationTag(previousEpoch));
+                    .isEqualTo(new RegistrationTag(previousEpoch));
         });
     }
 

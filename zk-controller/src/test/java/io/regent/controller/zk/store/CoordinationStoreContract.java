@@ -393,7 +393,7 @@ abstract class CoordinationStoreContract {
     void aBrokerWithATagAndNoRegistrationIsDeregisteredUntilTheTagIsGone() {
         make("/regent", "");
         make(RegistrationTagZnode.PARENT, "");
-        make(RegistrationTagZnode.sequencePath(7) + "0", "");
+        make(RegistrationTagZnode.sequencePath(7) + "0", "{\"version\":2}");
         Node node = new Node(1);
         node.await(
                 StoreEvent.BrokersObserved.class,

@@ -188,13 +188,13 @@ class PlanStoreTest extends LossyStore {
     }
 
     @Test
-    void aFieldThatMakesTheMarksUnreadableIsNotKept() throws Exception {
+    void unreadableMarksAreReplacedEntirely() throws Exception {
         get(znodes.setMarks(get(znodes.read()), BrokerMarks.NONE));
-        addFields(BrokerMarksZnode.PATH, "\"short_of_space\":true");
+        addFields(BrokerMarksZnode.PATH, "\"left_maintenance\":true,\"later\":1");
 
         get(znodes.setMarks(get(znodes.read()), BrokerMarks.NONE));
 
-        assertThat(zk.read(BrokerMarksZnode.PATH)).doesNotContain("short_of_space");
+        assertThat(zk.read(BrokerMarksZnode.PATH)).doesNotContain("left_maintenance", "later");
     }
 
     @Test

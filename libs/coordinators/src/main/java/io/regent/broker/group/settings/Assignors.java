@@ -43,7 +43,7 @@ record Assignors(List<ConsumerGroupPartitionAssignor> ofConsumers, List<TaskAssi
                 consumers.load(config, plugins, why -> {
                     throw new ConfigException(why);
                 }),
-                // Earlier releases started with any value of this key.
+                // Regent 1.3.0 starts with any value of this key.
                 streams.load(config, plugins, why -> LOG.warn("{}; the broker continues without this plug-in", why)));
     }
 

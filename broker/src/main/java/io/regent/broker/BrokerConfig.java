@@ -108,7 +108,8 @@ public final class BrokerConfig extends AbstractConfig {
     }
 
     /**
-     * Kafka rejects invalid listener-specific values. Regent drops them with a warning, so that a file that works with 1.3.0 keeps working, but not if that could weaken a listener's security.
+     * Kafka rejects invalid listener-specific values. Regent drops them with a warning, so that a file that works with
+     * 1.3.0 keeps working, but not if that could weaken a listener's security.
      */
     private static BrokerConfig parseWithoutInvalidListenerValues(Map<String, String> properties) {
         Map<String, String> invalid = ListenerKey.invalidValues(properties, definitions());

@@ -33,8 +33,8 @@ import org.apache.kafka.storage.internals.log.CleanerConfig;
 /**
  * Finds settings with which a broker starts, although they do nothing or are probably not intended.
  *
- * <p>Apache Kafka refuses some of them. Regent only warns, so that a file that works with 1.3.0 keeps working. Used once, by
- * one thread.
+ * <p>Apache Kafka refuses some of them. Regent only warns, so that a file that works with 1.3.0 keeps working. Used
+ * once, by one thread.
  */
 public final class ConfigWarnings {
 

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.Level;
 import com.google.common.collect.Iterables;
 import com.google.common.net.HostAndPort;
 import com.yammer.metrics.core.Gauge;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.feature.ClusterFeatureGate;

@@ -1,12 +1,8 @@
 package io.regent.broker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.regent.metadata.znode.BrokerMarksZnode;
-import io.regent.zk.client.Curators;
-import io.regent.zk.client.ZkSecurity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

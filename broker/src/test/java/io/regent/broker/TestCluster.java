@@ -1,7 +1,7 @@
 package io.regent.broker;
 
 import com.google.common.net.HostAndPort;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.testing.TestPorts;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.net.HostAndPort;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
 import java.io.IOException;

@@ -16,10 +16,9 @@ public enum Feature {
     public static final short LEVEL = 1;
 
     /** Which brokers can read the groups' records after the last feature has been disabled. */
-    public static final String WAY_BACK =
-            "Apache Kafka 3.4.1 and newer may return now."
-                    + " Older versions would lose offsets or fail to load them: they may return only after compaction has removed the new records"
-                    + " and their tombstones from __consumer_offsets (see docs/reference/features.md).";
+    public static final String WAY_BACK = "Apache Kafka 3.4.1 and newer may return now."
+            + " Older versions would lose offsets or fail to load them: they may return only after compaction has removed the new records"
+            + " and their tombstones from __consumer_offsets (see docs/reference/features.md).";
 
     private final String key;
     private final String groupType;

@@ -1,7 +1,7 @@
 package io.regent.broker.assembly;
 
 import io.regent.broker.BrokerConfig;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.client.ControllerChannel;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.cluster.ZooKeeperReachability;

@@ -1,6 +1,6 @@
 package io.regent.broker.assembly;
 
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.common.HealthFinding;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

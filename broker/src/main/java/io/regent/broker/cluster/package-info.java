@@ -3,7 +3,5 @@
  * subpackage uses that connection for one subject.
  *
  * <p>Begin with {@code ClusterConnection} and {@code InitialState}.
- *
- * <p>{@code NodeClock} is the {@code ExpiryClock} that tells the time for whatever expires.
  */
 package io.regent.broker.cluster;

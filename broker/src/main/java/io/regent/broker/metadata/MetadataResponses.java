@@ -66,7 +66,10 @@ public final class MetadataResponses {
                 .setOfflineReplicas(offline(partition));
     }
 
-    /** Returns the offline replicas. Those of dead brokers are added, because a death is announced before its partitions. */
+    /**
+     * Returns the offline replicas. Those of dead brokers are added, because a death is announced before its
+     * partitions.
+     */
     private List<Integer> offline(PartitionMetadata partition) {
         for (int replica : partition.replicas()) {
             if (!snapshot.isAlive(replica)) {

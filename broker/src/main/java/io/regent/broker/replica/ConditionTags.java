@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import io.regent.controller.link.transport.TagLookup;
 import io.regent.metadata.RegentTag;
 import io.regent.metadata.Replicas;
 import java.nio.ByteBuffer;
@@ -34,13 +35,10 @@ public enum ConditionTags {
 
     /** Returns the field's broker ids, if the field is present. */
     public Optional<Replicas> in(Message partition) {
-        for (RawTaggedField field : partition.unknownTaggedFields()) {
-            if (field.tag() == tag.number()) {
-                int[] ids = new int[field.size() / Integer.BYTES];
-                ByteBuffer.wrap(field.data()).asIntBuffer().get(ids);
-                return Optional.of(Replicas.of(ids));
-            }
-        }
-        return Optional.empty();
+        return TagLookup.find(partition, tag).map(bytes -> {
+            int[] ids = new int[bytes.length / Integer.BYTES];
+            ByteBuffer.wrap(bytes).asIntBuffer().get(ids);
+            return Replicas.of(ids);
+        });
     }
 }

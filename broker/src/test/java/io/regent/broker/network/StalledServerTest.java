@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.api.routing.ApiRouter;
-import io.regent.broker.api.routing.HealthReport;
 import io.regent.broker.api.routing.Rule;
 import java.io.IOException;
 import java.net.SocketTimeoutException;

@@ -16,7 +16,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
 import io.regent.broker.CapturedLog;
 import io.regent.broker.SaslCluster;
-import io.regent.broker.api.routing.ClientsTag;
+import io.regent.broker.api.report.ClientsTag;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
 import io.regent.broker.network.usage.ClientReport;

@@ -3,7 +3,7 @@ package io.regent.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.disk.DurableFiles;
-import io.regent.broker.cluster.NodeClock;
+import io.regent.broker.cluster.clock.NodeClock;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.log.manager.LogManagerSettings;

@@ -2,12 +2,10 @@ package io.regent.metadata.znode;
 
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.Replicas;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
 
 /**
  * {@code /regent/marks}: the brokers that are in maintenance or drained. Commands write it, with a check of its

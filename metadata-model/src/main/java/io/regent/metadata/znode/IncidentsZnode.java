@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * {@code /regent/incidents}: the last incidents. Each write checks its version. No decision depends on it.
@@ -33,11 +32,7 @@ public final class IncidentsZnode {
     public static byte[] encode(IncidentLog log) {
         return Json.object(json -> {
             json.writeNumberField("version", FORMAT_VERSION);
-            JsonFields.writeObjects(
-                    json,
-                    "incidents",
-                    log.incidents(),
-                    each -> write(json, each));
+            JsonFields.writeObjects(json, "incidents", log.incidents(), each -> write(json, each));
             JsonFields.writeObjects(json, "unconfirmed", log.unconfirmed(), report -> {
                 json.writeNumberField("node", report.node());
                 json.writeNumberField("from", report.fromMs());
@@ -51,10 +46,7 @@ public final class IncidentsZnode {
         json.writeNumberField("number", incident.number());
         json.writeNumberField("omitted", incident.omitted());
         JsonFields.writeObjects(
-                json,
-                "totals",
-                incident.partitions().keySet().stream().sorted().toList(),
-                stage -> {
+                json, "totals", incident.partitions().keySet().stream().sorted().toList(), stage -> {
                     JsonFields.write(json, "stage", stage);
                     json.writeNumberField("partitions", incident.partitions(stage));
                 });

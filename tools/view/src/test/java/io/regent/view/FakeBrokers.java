@@ -1,7 +1,7 @@
 package io.regent.view;
 
-import io.regent.broker.api.routing.ClientsTag;
-import io.regent.broker.api.routing.VersionTag;
+import io.regent.broker.api.report.ClientsTag;
+import io.regent.broker.api.report.VersionTag;
 import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.TopicMetadata;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.metadata.Finding;

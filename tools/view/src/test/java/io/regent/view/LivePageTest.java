@@ -3,12 +3,12 @@ package io.regent.view;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.common.HealthFinding;
 import com.google.common.collect.ImmutableMap;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
+import io.regent.common.HealthFinding;
 import io.regent.controller.status.PastTerm;
 import io.regent.metadata.Finding;
 import io.regent.metadata.ForeignRate;

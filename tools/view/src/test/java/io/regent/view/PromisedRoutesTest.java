@@ -3,14 +3,14 @@ package io.regent.view;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.common.HealthFinding;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
+import io.regent.common.HealthFinding;
 import io.regent.controller.status.PastTerm;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Incident.Stage;
@@ -78,9 +78,7 @@ class PromisedRoutesTest {
         cluster.registered = Optional.of(List.of(1, 5));
         cluster.health = HealthReport.NONE
                 .withPage(Optional.of("http://127.0.0.1:9600/"))
-                .with(
-                        List.of(SAMPLE.of("node 4 lacks a feature")),
-                        List.of(SAMPLE.of("topics are on hold")));
+                .with(List.of(SAMPLE.of("node 4 lacks a feature")), List.of(SAMPLE.of("topics are on hold")));
         cluster.findings = List.of(
                 new Finding("code", Finding.Level.ERROR, "Message.", Optional.of("key"), List.of(2), "Remedy."));
         cluster.configure("orders", Map.of());

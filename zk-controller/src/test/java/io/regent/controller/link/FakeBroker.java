@@ -70,7 +70,6 @@ public final class FakeBroker implements AutoCloseable {
     volatile short highestUpdateMetadata = ApiKeys.UPDATE_METADATA.latestVersion();
     volatile short highestStopReplica = ApiKeys.STOP_REPLICA.latestVersion();
 
-
     /** Whether it lists Regent's features. */
     volatile boolean supportsFeatures;
 
@@ -198,8 +197,8 @@ public final class FakeBroker implements AutoCloseable {
         }
         if (knowsBrokers != null) {
             if (supportsFeatures) {
-                    data.supportedFeatures()
-                            .add(new ApiVersionsResponseData.SupportedFeatureKey().setName("group.version"));
+                data.supportedFeatures()
+                        .add(new ApiVersionsResponseData.SupportedFeatureKey().setName("group.version"));
             }
             data.apiKeys()
                     .add(new ApiVersion()

@@ -1,5 +1,6 @@
 package io.regent.broker.api.routing;
 
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.group.port.FeatureGate;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;

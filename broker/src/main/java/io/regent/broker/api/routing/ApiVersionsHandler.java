@@ -1,5 +1,9 @@
 package io.regent.broker.api.routing;
 
+import io.regent.broker.api.report.ClientsTag;
+import io.regent.broker.api.report.HealthReport;
+import io.regent.broker.api.report.TimeOfDayTag;
+import io.regent.broker.api.report.VersionTag;
 import io.regent.broker.group.port.FeatureGate;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;

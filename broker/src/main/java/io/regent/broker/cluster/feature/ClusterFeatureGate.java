@@ -169,9 +169,7 @@ public final class ClusterFeatureGate implements FeatureGate {
         return logged.size() < MAX_LOGGED && logged.add(feature + " " + client);
     }
 
-    /**
-     * Adds the features to an ApiVersions response. The features epoch is set only while a feature is enabled.
-     */
+    /** Adds the features to an ApiVersions response. The features epoch is set only while a feature is enabled. */
     @Override
     public void describeIn(ApiVersionsResponseData response, short version) {
         ZnodeCopy<FinalizedFeatures> now = mirror.copy();

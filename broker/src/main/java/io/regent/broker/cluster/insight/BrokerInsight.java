@@ -1,6 +1,6 @@
 package io.regent.broker.cluster.insight;
 
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.feed.TopicSettingsSnapshot;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.txn.OpenTransaction;

@@ -2,8 +2,8 @@ package io.regent.broker.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.common.HealthFinding;
 import io.regent.broker.log.FakeTime;
+import io.regent.common.HealthFinding;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +32,7 @@ class RecentCreatorsTest {
         for (int i = 0; i < 1_000; i++) {
             assertThat(add(Character.toString(0x4e00 + i))).isEqualTo(i < 256);
         }
-        assertThat(creators.withNames(SAMPLE.of("")).sentence())
-                .contains("from various clients at 127.0.0.1 (744)");
+        assertThat(creators.withNames(SAMPLE.of("")).sentence()).contains("from various clients at 127.0.0.1 (744)");
 
         time.sleep(330_000);
 

@@ -3,7 +3,7 @@ package io.regent.admin.controller;
 import io.regent.admin.connect.Background;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,6 @@
 package io.regent.admin.controller;
 
 import com.google.common.base.Stopwatch;
-import com.google.common.collect.Comparators;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.health.IncidentText;
@@ -29,9 +28,9 @@ import org.apache.zookeeper.Op;
  *
  * <p>A Regent node is nominated in an ephemeral znode, because {@code regent.controller.preferred} changes only with a
  * restart. It is then the only preferred node until it has taken over. For a Kafka broker, the move deletes
- * {@code /controller} until that broker wins, and Regent's nodes let Kafka's brokers go first.
- * The move fails after ten lost elections or its timeout, and
- * names the controller. The new controller applies {@code auto.leader.rebalance.enable} as usual.
+ * {@code /controller} until that broker wins, and Regent's nodes let Kafka's brokers go first. The move fails after ten
+ * lost elections or its timeout, and names the controller. The new controller applies
+ * {@code auto.leader.rebalance.enable} as usual.
  */
 public final class ControllerMove {
     private final OperatedCluster cluster;

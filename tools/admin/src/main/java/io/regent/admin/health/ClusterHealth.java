@@ -11,7 +11,7 @@ import io.regent.admin.connect.Destination;
 import io.regent.admin.health.Overview.Row;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.registration.SharedAddresses;
 import io.regent.broker.health.UnreplicatedTopics;
 import io.regent.broker.metadata.MetadataSnapshot;

@@ -5,7 +5,7 @@ import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.output.Document;
 import io.regent.admin.reading.NodeReport;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.health.DownServers;
 import io.regent.broker.health.FollowerDelays;
 import io.regent.common.HealthFinding;
@@ -19,7 +19,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 

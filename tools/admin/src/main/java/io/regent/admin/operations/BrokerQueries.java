@@ -11,7 +11,7 @@ import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.health.HealthReports;
 import io.regent.admin.reading.Disks;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.controller.port.Right;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.Endpoint;

@@ -2,8 +2,8 @@ package io.regent.admin.operations;
 
 import com.google.common.collect.Maps;
 import io.regent.admin.output.Output;
-import io.regent.broker.api.routing.HealthReport;
-import io.regent.broker.api.routing.ReplicaSpace;
+import io.regent.broker.api.report.HealthReport;
+import io.regent.broker.api.report.ReplicaSpace;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.regent.admin.reading;
 
 import io.regent.admin.connect.Background;
-import io.regent.broker.api.routing.ClientsTag;
+import io.regent.broker.api.report.ClientsTag;
 import io.regent.broker.group.outline.CoordinatorClient;
 import io.regent.broker.network.usage.ClientReport;
 import java.io.IOException;
@@ -30,8 +30,7 @@ public sealed interface BrokerClients {
      * @param reason the cause, as a clause that fits one broker as well as several
      */
     record Unknown(String code, String reason) implements BrokerClients {
-        public static final Unknown UNSUPPORTED =
-                new Unknown("unsupported", "Kafka keeps no list of clients");
+        public static final Unknown UNSUPPORTED = new Unknown("unsupported", "Kafka keeps no list of clients");
         public static final Unknown DENIED = new Unknown("denied", "the user lacks DESCRIBE on the cluster");
         static final Unknown STALLED = new Unknown("stalled", "a disk has stalled");
         static final Unknown DOWN = new Unknown("down", "down");

@@ -1,6 +1,6 @@
 package io.regent.admin.reading;
 
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.group.outline.CoordinatorClient;
 import java.io.IOException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;

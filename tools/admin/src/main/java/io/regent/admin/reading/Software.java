@@ -1,8 +1,8 @@
 package io.regent.admin.reading;
 
 import io.regent.admin.output.Document;
-import io.regent.broker.api.routing.HealthReport;
-import io.regent.broker.api.routing.VersionTag;
+import io.regent.broker.api.report.HealthReport;
+import io.regent.broker.api.report.VersionTag;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -10,8 +10,8 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
- * The program that a node runs. Kafka's brokers do not name their version, so it is
- * narrowed down by what they support. Immutable.
+ * The program that a node runs. Kafka's brokers do not name their version, so it is narrowed down by what they support.
+ * Immutable.
  *
  * @param name {@link #REGENT} or {@link #KAFKA}
  * @param version a release such as "1.3.0", or a range such as "3.9.x" or "3.5 to 3.6"; empty if it is not known

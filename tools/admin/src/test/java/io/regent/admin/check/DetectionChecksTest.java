@@ -35,8 +35,7 @@ class DetectionChecksTest {
     void oneOfTwoNodesThatMayDecideAloneNeedsNoAccusation() {
         given.with("regent.failure.heartbeat.timeout.ms", "1000");
 
-        assertThat(finding("broker-killed", 1).message())
-                .contains("closed connections", " 10 ms");
+        assertThat(finding("broker-killed", 1).message()).contains("closed connections", " 10 ms");
     }
 
     @Test

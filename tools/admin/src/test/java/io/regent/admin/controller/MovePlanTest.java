@@ -3,7 +3,7 @@ package io.regent.admin.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.regent.admin.health;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.health.DownServers;
 import io.regent.common.HealthFinding;
 import java.time.Duration;
@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class HealthReportsTest {
     private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
 
-    private static final HealthReport HELD_UP =
-            new HealthReport(false, List.of(SAMPLE.of("broker 1 holds up writes")));
+    private static final HealthReport HELD_UP = new HealthReport(false, List.of(SAMPLE.of("broker 1 holds up writes")));
 
     private static HealthReport afterAnObstacle(CompletableFuture<HealthReport> second) {
         return HealthReports.confirmed(

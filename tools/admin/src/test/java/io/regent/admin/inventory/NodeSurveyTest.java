@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.admin.output.JsonText;
 import io.regent.admin.reading.NodeReport;
 import io.regent.admin.reading.Software;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.metadata.BrokerMarks;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.operations.BrokerQueries;
 import io.regent.admin.operations.ClusterSpace;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.health.DownServers;
 import io.regent.common.HealthFinding;
 import io.regent.controller.core.leadership.RestartCheck;
@@ -20,7 +20,8 @@ class StopVerdictTest {
     @Test
     void aZooKeeperServerThatIsDownIsNamedOnceAndTheStopStaysSafe() {
         HealthFinding down = DownServers.warning(2, 3, "host2:2181");
-        HealthReport report = HealthReport.NONE.with(List.of(), List.of(down, new HealthFinding.Kind("sample", "{}").of("other")));
+        HealthReport report =
+                HealthReport.NONE.with(List.of(), List.of(down, new HealthFinding.Kind("sample", "{}").of("other")));
         StopVerdict verdict = new StopVerdict(
                 new TreeSet<>(Set.of(1)),
                 Set.of(),

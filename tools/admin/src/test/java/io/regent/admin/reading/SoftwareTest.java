@@ -2,7 +2,7 @@ package io.regent.admin.reading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.api.routing.VersionTag;
+import io.regent.broker.api.report.VersionTag;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;

@@ -49,8 +49,7 @@ final class FeatureListCommand implements Runnable {
             options.output()
                     .result(
                             documents.isEmpty()
-                                    ? List.of(
-                                            "The broker that responded supports no features. It runs Apache Kafka.")
+                                    ? List.of("The broker that responded supports no features. It runs Apache Kafka.")
                                     : table.lines(),
                             Map.of("features", documents));
         }

@@ -154,8 +154,6 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
                 || failure.getCause() instanceof UnsupportedVersionException)) {
             return "";
         }
-        return " (the controller, node "
-                + cluster.metadata(List.of()).data().controllerId()
-                + ", runs Apache Kafka)";
+        return " (the controller, node " + cluster.metadata(List.of()).data().controllerId() + ", runs Apache Kafka)";
     }
 }

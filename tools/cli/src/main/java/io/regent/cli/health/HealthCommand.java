@@ -47,12 +47,11 @@ import picocli.CommandLine.Spec;
 /**
  * {@code regent health}.
  *
- * <p>The command searches ZooKeeper itself for znodes of another identity.
- * Without {@code --zookeeper}, it does so only if the broker shows {@code zookeeper.set.acl=true}, and if the command
- * has TLS for ZooKeeper whenever the broker has. That question needs DESCRIBE_CONFIGS on the cluster, or the authorizer
- * logs a denial. The search sees credentials only with the brokers' or the super user's login. It needs no login
- * otherwise, so a ZooKeeper that requires one logs an error for it. If the search does not end in time, the exit code
- * does not change.
+ * <p>The command searches ZooKeeper itself for znodes of another identity. Without {@code --zookeeper}, it does so only
+ * if the broker shows {@code zookeeper.set.acl=true}, and if the command has TLS for ZooKeeper whenever the broker has.
+ * That question needs DESCRIBE_CONFIGS on the cluster, or the authorizer logs a denial. The search sees credentials
+ * only with the brokers' or the super user's login. It needs no login otherwise, so a ZooKeeper that requires one logs
+ * an error for it. If the search does not end in time, the exit code does not change.
  *
  * <p>While a broker is down, the command also reads the registrations and the maintenance marks, under the same
  * condition for TLS. Without a login and without {@code --zookeeper}, it omits that if the broker shows

@@ -12,7 +12,7 @@ import io.regent.admin.health.HealthReports;
 import io.regent.admin.health.Overview.Row;
 import io.regent.admin.health.PartitionHealth;
 import io.regent.admin.reading.LogDir;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.cli.operations.CommandCluster;

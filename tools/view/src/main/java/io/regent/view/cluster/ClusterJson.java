@@ -18,7 +18,7 @@ import io.regent.admin.reading.Latest;
 import io.regent.admin.reading.NodeReport;
 import io.regent.admin.reading.Reading;
 import io.regent.admin.reading.Software;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.metadata.MetadataSnapshot;

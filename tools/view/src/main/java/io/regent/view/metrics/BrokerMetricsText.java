@@ -2,7 +2,7 @@ package io.regent.view.metrics;
 
 import io.regent.admin.health.Overview;
 import io.regent.admin.reading.ClusterReadings;
-import io.regent.broker.api.routing.HealthReport;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.OperationsState;
 import io.regent.broker.replica.DamagedReplica;

@@ -112,11 +112,11 @@ public record FeatureUpdates(Term term) {
         now.registrations().stream()
                 .filter(broker -> !feature.isSupportedBy(broker))
                 .forEach(broker -> reasons.add("broker " + broker.id()
- + (broker.tag().isPresent() ? " does not support it" : " runs Apache Kafka")));
+                        + (broker.tag().isPresent() ? " does not support it" : " runs Apache Kafka")));
         controllers.stream()
                 .filter(node -> !feature.isSupportedBy(node))
-                .forEach(node -> reasons.add("controller " + node.id()
-                        + " has an inter.broker.protocol.version below 2.8"));
+                .forEach(node ->
+                        reasons.add("controller " + node.id() + " has an inter.broker.protocol.version below 2.8"));
         // Clients that wait for the feature try again if brokers are merely offline.
         ErrorCode error = reasons.isEmpty() ? ErrorCode.BROKER_NOT_AVAILABLE : ErrorCode.INVALID_UPDATE_VERSION;
         now.topic(OFFSETS).stream()

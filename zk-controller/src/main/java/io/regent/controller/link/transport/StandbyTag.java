@@ -29,8 +29,9 @@ public final class StandbyTag {
                 new ApiVersionsRequestData().setClientSoftwareName(SOFTWARE).setClientSoftwareVersion("1");
         return connection
                 .send(Body.of(request, FIRST_WITH_TAGS))
-                .thenApply(response -> response.as(ApiVersionsResponse.class).data().unknownTaggedFields().stream()
-                        .anyMatch(field -> field.tag() == STANDBY_BEHIND.number()));
+                .thenApply(response -> TagLookup.find(
+                                response.as(ApiVersionsResponse.class).data(), STANDBY_BEHIND)
+                        .isPresent());
     }
 
     public static boolean isWantedBy(ApiVersionsRequestData request) {

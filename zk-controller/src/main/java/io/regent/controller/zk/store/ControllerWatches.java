@@ -198,10 +198,7 @@ final class ControllerWatches {
                 BrokerMarksZnode.PATH,
                 AddWatchMode.PERSISTENT,
                 BrokerMarks.NONE,
-                handle -> reader.readCopy(
-                                handle,
-                                BrokerMarksZnode.PATH,
-                                znode -> BrokerMarksZnode.decode(znode.data()))
+                handle -> reader.readCopy(handle, BrokerMarksZnode.PATH, znode -> BrokerMarksZnode.decode(znode.data()))
                         .thenApply(copy -> copy.content().orElse(BrokerMarks.NONE)),
                 found -> new StoreEvent.Observed(new Event.MarksObserved(found)));
         plan = addImagePart(

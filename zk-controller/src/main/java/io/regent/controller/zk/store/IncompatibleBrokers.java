@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Hides the brokers that do not support an enabled feature, as Kafka's controller does, so that they lead nothing.
- * Kafka 2.7 and newer exit by themselves, but older versions do not. Session's thread only, except
- * for {@link #describe}.
+ * Kafka 2.7 and newer exit by themselves, but older versions do not. Session's thread only, except for
+ * {@link #describe}.
  */
 final class IncompatibleBrokers {
     private static final HealthFinding.Kind INCOMPATIBLE = new HealthFinding.Kind(

@@ -1,8 +1,8 @@
-package io.regent.broker.cluster;
+package io.regent.broker.cluster.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.broker.cluster.clock.RemoteTime.Now;
 import io.regent.testing.Seeds;
 import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;

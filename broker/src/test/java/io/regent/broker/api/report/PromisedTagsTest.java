@@ -1,9 +1,9 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
-import io.regent.broker.api.routing.TagSamples.Sample;
+import io.regent.broker.api.report.TagSamples.Sample;
 import io.regent.metadata.RegentTag;
 import io.regent.testing.ProjectFiles;
 import io.regent.testing.Tables;

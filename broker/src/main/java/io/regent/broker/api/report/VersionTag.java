@@ -1,9 +1,10 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import static io.regent.metadata.RegentTag.NODE_VERSION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.regent.common.Printable;
+import io.regent.controller.link.transport.TagLookup;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
@@ -19,6 +20,6 @@ public final class VersionTag {
 
     /** Returns the version. Kafka's brokers send none. */
     public static Optional<String> in(ApiVersionsResponseData response) {
-        return TaggedFields.find(response, NODE_VERSION).map(bytes -> Printable.of(new String(bytes, UTF_8)));
+        return TagLookup.find(response, NODE_VERSION).map(bytes -> Printable.of(new String(bytes, UTF_8)));
     }
 }

@@ -1,8 +1,8 @@
-package io.regent.broker.cluster;
+package io.regent.broker.cluster.clock;
 
-import io.regent.broker.cluster.ClockSource.Remembered;
-import io.regent.broker.cluster.ClockSource.Unknown;
-import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.broker.cluster.clock.ClockSource.Remembered;
+import io.regent.broker.cluster.clock.ClockSource.Unknown;
+import io.regent.broker.cluster.clock.RemoteTime.Now;
 import io.regent.common.HealthFinding;
 import io.regent.common.HealthFinding.Kind;
 import java.util.List;

@@ -1,6 +1,7 @@
-package io.regent.broker.cluster;
+package io.regent.broker.cluster.clock;
 
-import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.broker.cluster.ClusterConnection;
+import io.regent.broker.cluster.clock.RemoteTime.Now;
 import io.regent.broker.metadata.BrokerMetadata;
 import io.regent.common.ExpiryClock;
 import io.regent.common.HealthFinding;

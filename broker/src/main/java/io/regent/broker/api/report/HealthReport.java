@@ -1,4 +1,4 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import io.regent.broker.health.DownServers;
 import io.regent.broker.network.Access;
@@ -100,7 +100,7 @@ public record HealthReport(
                 FIRST_WITH_TAGS);
     }
 
-    static boolean isWantedBy(ApiVersionsRequest request) {
+    public static boolean isWantedBy(ApiVersionsRequest request) {
         return SOFTWARE.equals(request.data().clientSoftwareName());
     }
 
@@ -174,7 +174,7 @@ public record HealthReport(
         return visible(topic -> true, true);
     }
 
-    void addTo(ApiVersionsResponseData response, Access access) {
+    public void addTo(ApiVersionsResponseData response, Access access) {
         // During a stall an event loop builds the response, and it must not wait for an authorizer.
         HealthTags.write(stalled ? visible(topic -> false, false) : visibleTo(access.unaudited()), response);
     }

@@ -1,17 +1,15 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import io.regent.common.Printable;
 import io.regent.metadata.RegentTag;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.protocol.types.Struct;
 
-/** Writes and reads Regent's own fields of an ApiVersions response. Strings are made printable as they are read. */
+/** Writes and reads the structures in Regent's own fields. Strings are made printable as they are read. */
 final class TaggedFields {
     private TaggedFields() {}
 
@@ -19,13 +17,6 @@ final class TaggedFields {
         ByteBuffer bytes = ByteBuffer.allocate(values.sizeOf());
         values.writeTo(bytes);
         return new RawTaggedField(tag.number(), bytes.array());
-    }
-
-    static Optional<byte[]> find(ApiVersionsResponseData response, RegentTag tag) {
-        return response.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == tag.number())
-                .map(RawTaggedField::data)
-                .findFirst();
     }
 
     static Stream<Struct> structs(Struct parent, String name) {

@@ -1,4 +1,4 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import static io.regent.metadata.RegentTag.CLIENTS_DENIED;
 import static io.regent.metadata.RegentTag.CLIENTS_LISTING;
@@ -10,6 +10,7 @@ import io.regent.broker.network.usage.ClientReport.Listing;
 import io.regent.broker.network.usage.ClientReport.Missing;
 import io.regent.broker.network.usage.ClientUsage;
 import io.regent.broker.network.usage.ClientUsage.TopicUse;
+import io.regent.controller.link.transport.TagLookup;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class ClientsTag {
                 FIRST_WITH_TAGS);
     }
 
-    static boolean isWantedBy(ApiVersionsRequest request) {
+    public static boolean isWantedBy(ApiVersionsRequest request) {
         return SOFTWARE.equals(request.data().clientSoftwareName());
     }
 
@@ -80,13 +81,13 @@ public final class ClientsTag {
 
     /** Reads the report. Unprintable characters in its strings are escaped. */
     public static ClientReport in(ApiVersionsResponseData response) {
-        if (TaggedFields.find(response, CLIENTS_DENIED).isPresent()) {
+        if (TagLookup.find(response, CLIENTS_DENIED).isPresent()) {
             return Missing.DENIED;
         }
-        if (TaggedFields.find(response, CLIENTS_STALLED).isPresent()) {
+        if (TagLookup.find(response, CLIENTS_STALLED).isPresent()) {
             return Missing.STALLED;
         }
-        return TaggedFields.find(response, CLIENTS_LISTING)
+        return TagLookup.find(response, CLIENTS_LISTING)
                 .<ClientReport>map(bytes -> listingOf(LISTING.read(ByteBuffer.wrap(bytes))))
                 .orElse(Missing.UNSUPPORTED);
     }

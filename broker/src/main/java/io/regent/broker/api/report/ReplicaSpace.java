@@ -1,4 +1,4 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.disk.SpaceLevel;

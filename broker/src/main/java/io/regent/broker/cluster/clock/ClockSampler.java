@@ -1,6 +1,6 @@
-package io.regent.broker.cluster;
+package io.regent.broker.cluster.clock;
 
-import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.broker.cluster.clock.RemoteTime.Now;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;

@@ -1,6 +1,6 @@
-package io.regent.broker.cluster;
+package io.regent.broker.cluster.clock;
 
-import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.broker.cluster.clock.RemoteTime.Now;
 import java.util.List;
 import java.util.Optional;
 

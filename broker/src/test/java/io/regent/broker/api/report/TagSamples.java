@@ -1,4 +1,4 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import io.regent.broker.network.usage.ClientIdentity;
 import io.regent.broker.network.usage.ClientReport;

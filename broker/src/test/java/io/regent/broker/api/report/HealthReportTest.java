@@ -1,4 +1,4 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import static io.regent.common.HealthFinding.sentences;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,7 +11,6 @@ import io.regent.broker.health.DownServers;
 import io.regent.broker.network.Access;
 import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
-import io.regent.metadata.RegentTag;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class HealthReportTest {
     private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
+
     private static final class DescribesOrders extends FakeAuthorizer {
         @Override
         public List<AuthorizationResult> authorize(AuthorizableRequestContext context, List<Action> actions) {

@@ -1,7 +1,7 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
-import static io.regent.broker.api.routing.TaggedFields.strings;
-import static io.regent.broker.api.routing.TaggedFields.structs;
+import static io.regent.broker.api.report.TaggedFields.strings;
+import static io.regent.broker.api.report.TaggedFields.structs;
 import static io.regent.metadata.RegentTag.ADMIN_PAGE;
 import static io.regent.metadata.RegentTag.CONTROLLER_OBSTACLES;
 import static io.regent.metadata.RegentTag.HEALTH_DAMAGE;
@@ -12,7 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
 import io.regent.common.Printable;
-import io.regent.metadata.RegentTag;
+import io.regent.controller.link.transport.TagLookup;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +29,8 @@ import org.apache.kafka.common.protocol.types.Type;
 /**
  * Encodes a {@link HealthReport} as tagged fields of an ApiVersions response. Pure.
  *
- * <p>A finding carries its wording, so that a command can print the codes of a newer broker. A reader ignores fields that a later
- * release appends to the report.
+ * <p>A finding carries its wording, so that a command can print the codes of a newer broker. A reader ignores fields
+ * that a later release appends to the report.
  */
 final class HealthTags {
     private static final Type STRINGS = new ArrayOf(Type.STRING);
@@ -101,7 +101,7 @@ final class HealthTags {
     }
 
     private static List<DamagedReplica> readDamage(ApiVersionsResponseData response) {
-        return TaggedFields.find(response, HEALTH_DAMAGE).stream()
+        return TagLookup.find(response, HEALTH_DAMAGE).stream()
                 .flatMap(bytes -> structs(DAMAGE.read(ByteBuffer.wrap(bytes)), "replicas"))
                 .map(each -> new DamagedReplica(
                         each.getInt("broker"),
@@ -112,21 +112,21 @@ final class HealthTags {
     }
 
     static boolean areIn(ApiVersionsResponseData response) {
-        return TaggedFields.find(response, HEALTH_VALUES).isPresent();
+        return TagLookup.find(response, HEALTH_VALUES).isPresent();
     }
 
     static HealthReport read(ApiVersionsResponseData response) {
         return readFindings(response)
                 .withDamaged(readDamage(response))
-                .withPage(TaggedFields.find(response, ADMIN_PAGE).map(url -> new String(url, UTF_8)));
+                .withPage(TagLookup.find(response, ADMIN_PAGE).map(url -> new String(url, UTF_8)));
     }
 
     private static HealthReport readFindings(ApiVersionsResponseData response) {
-        Optional<byte[]> bytes = TaggedFields.find(response, HEALTH_VALUES);
+        Optional<byte[]> bytes = TagLookup.find(response, HEALTH_VALUES);
         if (bytes.isEmpty()) {
             return HealthReport.NONE;
         }
-        boolean stalled = TaggedFields.find(response, HEALTH_STALL).isPresent();
+        boolean stalled = TagLookup.find(response, HEALTH_STALL).isPresent();
         Struct values = REPORT.read(ByteBuffer.wrap(bytes.get()));
         var replicas = structs(values, "short_replicas")
                 .map(id -> new TopicPartition(id.getString("topic"), id.getInt("partition")))
@@ -134,7 +134,7 @@ final class HealthTags {
         return new HealthReport(stalled, decode(values, "obstacles"))
                 .with(decode(values, "problems"), decode(values, "warnings"))
                 .withSpace(new ReplicaSpace(values.getBoolean("all_short"), replicas))
-                .withControllerObstacles(TaggedFields.find(response, CONTROLLER_OBSTACLES)
+                .withControllerObstacles(TagLookup.find(response, CONTROLLER_OBSTACLES)
                         .map(codes -> new String(codes, UTF_8).lines().toList()));
     }
 

@@ -1,8 +1,9 @@
-package io.regent.broker.api.routing;
+package io.regent.broker.api.report;
 
 import static io.regent.metadata.RegentTag.TIME_OF_DAY;
 
 import com.google.common.primitives.Longs;
+import io.regent.controller.link.transport.TagLookup;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -26,18 +27,17 @@ public final class TimeOfDayTag {
                 FIRST_WITH_TAGS);
     }
 
-    static boolean isWantedBy(ApiVersionsRequest request) {
+    public static boolean isWantedBy(ApiVersionsRequest request) {
         return SOFTWARE.equals(request.data().clientSoftwareName());
     }
 
-    static void addTo(ApiVersionsResponseData response, long timeMs) {
+    public static void addTo(ApiVersionsResponseData response, long timeMs) {
         response.unknownTaggedFields().add(new RawTaggedField(TIME_OF_DAY.number(), Longs.toByteArray(timeMs)));
     }
 
     public static Optional<Long> in(ApiVersionsResponseData response) {
-        return response.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TIME_OF_DAY.number() && field.size() == Long.BYTES)
-                .map(field -> Longs.fromByteArray(field.data()))
-                .findFirst();
+        return TagLookup.find(response, TIME_OF_DAY)
+                .filter(bytes -> bytes.length == Long.BYTES)
+                .map(Longs::fromByteArray);
     }
 }

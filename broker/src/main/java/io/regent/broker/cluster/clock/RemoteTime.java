@@ -1,4 +1,4 @@
-package io.regent.broker.cluster;
+package io.regent.broker.cluster.clock;
 
 /**
  * A sample of another clock, which the elapsed time carries forward. It is an interval, because that clock was read

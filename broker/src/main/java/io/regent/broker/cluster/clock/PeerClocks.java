@@ -1,9 +1,9 @@
-package io.regent.broker.cluster;
+package io.regent.broker.cluster.clock;
 
-import io.regent.broker.api.routing.TimeOfDayTag;
+import io.regent.broker.api.report.TimeOfDayTag;
 import io.regent.broker.client.BlockingSender;
 import io.regent.broker.client.OutgoingSecurity;
-import io.regent.broker.cluster.RemoteTime.Now;
+import io.regent.broker.cluster.clock.RemoteTime.Now;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.metadata.BrokerRegistration;
 import java.io.IOException;

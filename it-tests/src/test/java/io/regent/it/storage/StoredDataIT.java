@@ -269,4 +269,21 @@ class StoredDataIT {
             damage.verifyBroker();
         }
     }
+
+    @Test
+    void theInterruptedCopyOfTheNinthReleaseIsCompletedAndItsOutdatedBytesAndTransactionsAreKept() throws Exception {
+        unpack("64696b49d");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            new StoredCopies(nodes).verifyNewCopy();
+            new StoredTransactions(nodes).verify();
+        }
+    }
+
+    @Test
+    void thePreviousCopyOfTheNinthReleaseIsServedOnceItReplacesTheLog() throws Exception {
+        unpack("64696b49d");
+        try (StoredNodes nodes = new StoredNodes(directory)) {
+            new StoredCopies(nodes).verifyPreviousCopy();
+        }
+    }
 }

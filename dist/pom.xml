@@ -157,7 +157,7 @@
               <skipPOMs>false</skipPOMs>
               <attach>false</attach>
               <changesEnabled>false</changesEnabled>
-              <!-- Debian sorts 1.0.0~SNAPSHOT before 1.0.0. -->
+              <!-- Debian sorts VERSION~SNAPSHOT before VERSION. -->
               <snapshotExpand>true</snapshotExpand>
               <snapshotTemplate>SNAPSHOT</snapshotTemplate>
               <verbose>false</verbose>

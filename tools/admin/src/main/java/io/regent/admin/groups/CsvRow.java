@@ -1,5 +1,6 @@
 package io.regent.admin.groups;
 
+import com.google.common.base.CharMatcher;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,12 @@ record CsvRow(int line, String text, List<String> cells) {
     /** An empty row of a spreadsheet, or its note on the separator. */
     private static final Pattern NO_ROW = Pattern.compile("[\\s,;|\"]*|\"?sep=.\"?\\s*");
 
+    /**
+     * The invisible characters around a cell without quotes, which would otherwise name another group. A file that was
+     * joined from several has a byte order mark before the first cell of each part.
+     */
+    private static final CharMatcher PADDING = CharMatcher.whitespace().or(CharMatcher.anyOf("\u200b\ufeff"));
+
     /** Splits the lines at the separator that gives the most of them enough cells. */
     static List<CsvRow> split(List<String> lines, int minCells) {
         return CELL_BY_SEPARATOR.stream()
@@ -43,7 +50,7 @@ record CsvRow(int line, String text, List<String> cells) {
         while (cell.find()) {
             cells.add(
                     cell.group(1) == null
-                            ? cell.group(2).strip()
+                            ? PADDING.trimFrom(cell.group(2))
                             : cell.group(1).replace("\"\"", "\""));
             if (cell.group(3).isEmpty()) {
                 return cells.reversed().stream()

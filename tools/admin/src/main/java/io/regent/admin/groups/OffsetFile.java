@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 
@@ -26,8 +27,8 @@ import org.apache.kafka.common.internals.Topic;
  * <p>A group may have any name, so its cell cannot show whether it is {@linkplain TextCell escaped}. The topic's cell
  * can, because no topic has a colon. A line is therefore unescaped only if its topic is marked.
  *
- * <p>A file may be in UTF-8 or UTF-16, and may have quotes, semicolons, tabs and blank lines. A header gives the order
- * of the columns. Numbers such as {@code 1.23E+11} and {@code 1,234} are refused.
+ * <p>A file may have a title, quotes, semicolons, tabs and blank lines. A header gives the order of the columns.
+ * Numbers such as {@code 1.23E+11} and {@code 1,234} are refused.
  *
  * <p>The group {@code =1+1} is saved as {@code text:=1+1,text:orders,0,42}, and the topic {@code -old} as
  * {@code billing,text:-old,0,42}. Names that look like numbers or dates are saved unchanged.
@@ -36,6 +37,7 @@ public final class OffsetFile {
     private static final String GROUP = "group";
     private static final List<String> SHORT_FORM = List.of("topic", "partition", "offset");
     private static final List<String> LONG_FORM = List.of(GROUP, "topic", "partition", "offset");
+    private static final Pattern PARTITION_AND_OFFSET = Pattern.compile("[\\s,;|\"]\\d+[\\s,;|\"]+\\d");
 
     private final String name;
 
@@ -88,7 +90,8 @@ public final class OffsetFile {
                 .dropWhile(row -> row.cells().size() == 1)
                 .findFirst()
                 .filter(row -> headings(row).containsAll(SHORT_FORM));
-        List<CsvRow> data = rows.subList(header.map(rows::indexOf).orElse(-1) + 1, rows.size());
+        List<CsvRow> data = header.map(row -> rows.subList(rows.indexOf(row) + 1, rows.size()))
+                .orElseGet(() -> rows.stream().dropWhile(OffsetFile::isTitle).toList());
         if (data.isEmpty()) {
             throw new CommandFailure(name + " has no offsets");
         }
@@ -103,6 +106,12 @@ public final class OffsetFile {
             }
         }
         return Maps.filterKeys(offsets, group -> groups.isEmpty() || groups.contains(group));
+    }
+
+    /** Whether the row is a single cell, and not a line of offsets with another separator than the rest. */
+    private static boolean isTitle(CsvRow row) {
+        return row.cells().size() == 1
+                && !PARTITION_AND_OFFSET.matcher(row.text()).find();
     }
 
     private boolean isComment(CsvRow row) {
@@ -174,7 +183,7 @@ public final class OffsetFile {
         if (number != null && number >= 0 && number <= max) {
             return number;
         }
-        boolean isFormatted = text.matches("\\d+[.,' Ee][\\d.,' Ee+]+");
+        boolean isFormatted = text.matches("\\d+[.,'\\hEe][\\d.,'\\hEe+]+");
         throw failure(
                 row,
                 "the " + column + " '" + text + "' "

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackReader;
 import java.io.Reader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,9 +25,8 @@ import java.util.regex.Pattern;
  * Finds the JSON objects of a file among the lines of text that Kafka's tools print around them. Reads once, so pipes
  * work. One thread.
  *
- * <p>A file may be UTF-8 or UTF-16. It may have comments in the styles of Java and of the shell, trailing commas,
- * single quotes, no-break spaces and unknown fields. Duplicates, misspelt fields and other mistakes are refused with
- * their line and column.
+ * <p>A file is in UTF-8. It may have comments in the styles of Java and of the shell, trailing commas, single quotes
+ * and unknown fields. Duplicates, misspelt fields and other mistakes are refused with their line and column.
  */
 public final class JsonFile {
     public static final Path STANDARD_INPUT = Path.of("-");
@@ -83,8 +83,10 @@ public final class JsonFile {
             throw new CommandFailure(Printable.of(name + " is a directory, not a file"));
         }
         try (InputStream bytes = isStandardInput ? System.in : new FileInputStream(file.toFile());
-                Reader text = new SavedText(bytes)) {
+                Reader text = SavedText.reader(bytes)) {
             return new JsonFile(name, text).documents(parser);
+        } catch (CharacterCodingException e) {
+            throw SavedText.notUtf8(name);
         } catch (FileNotFoundException e) {
             throw new CommandFailure(Printable.of("cannot read " + e.getMessage()), e);
         } catch (IOException e) {
@@ -110,6 +112,9 @@ public final class JsonFile {
         boolean isBlank = true;
         boolean isComment = false;
         for (int next = input.read(); next >= 0; next = input.read()) {
+            if (peek() == 0) {
+                throw SavedText.notUtf8(name);
+            }
             if (next == '{' && !isComment && (isBlank || peek() == '"')) {
                 input.unread(next);
                 break;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.base.Splitter;
 import io.regent.admin.common.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,16 +79,34 @@ class OffsetFileTest {
                 "a,0,1234\nb,1,0\n\n",
                 "g,a,0,1234\rother,a,0,7\rg,b,1,0",
                 "\ufeff\"a\",\"0\",\"1234\"\r\n\r\n b , 1 , 0\u00a0\r\n",
+                "\ufeffg,a,0,1234\r\n\ufeffg\u00a0,b,1,0\r\n",
+                "Offsets of 2026-01-05,,,\n,,,\ng,a,0,1234\ng,b,1,0",
                 "sep=;\nSaved offsets;;\n;;\nTopic;Partition;Offset;\na;0;1234;\nb;1;0;",
                 "CURRENT-OFFSET\tGroup ID\tpartition\ttopic\n1234\tg\t0\ta\n0\tg\t1\tb",
                 "# before the release\na,0,1234\nb,1,0\na,0,1234",
                 "# topic,offset,partition\na,1234,0\nb,0,1"
             })
     void aFileIsReadAsPeopleSaveIt(String text, @TempDir Path directory) throws IOException {
-        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            Path saved = Files.writeString(directory.resolve("saved"), text, charset);
-            assertThat(file.parse(SavedText.lines(saved), Set.of("g"))).isEqualTo(Map.of("g", OFFSETS));
-        }
+        Path saved = Files.writeString(directory.resolve("saved"), text);
+        assertThat(file.parse(SavedText.lines(saved), Set.of("g"))).isEqualTo(Map.of("g", OFFSETS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "windows-1251, \u0441\u0447\u0435\u0442\u0430",
+        "ISO-8859-1, größe",
+        "x-UTF-16LE-BOM, g",
+        "UTF-16, g",
+        "UTF-16LE, g",
+        "UTF-16BE, g"
+    })
+    void aFileIsReadOnlyInUtf8(String encoding, String group, @TempDir Path directory) throws IOException {
+        String text = group + ",a,0,1234\n" + group + ",b,1,0\n";
+        Path other = Files.writeString(directory.resolve("other"), text, Charset.forName(encoding));
+        Path utf8 = Files.writeString(directory.resolve("utf8"), text);
+
+        assertThatThrownBy(() -> SavedText.lines(other)).hasMessage(other + " is not text in UTF-8; save it as UTF-8");
+        assertThat(file.parse(SavedText.lines(utf8), Set.of())).isEqualTo(Map.of(group, OFFSETS));
     }
 
     @ParameterizedTest
@@ -97,10 +115,14 @@ class OffsetFileTest {
             a;0;1,234,567 | spreadsheet
             a,0,"1,234" | spreadsheet
             a;0;1.000 | spreadsheet
+            a,0,1\u202f234 | spreadsheet
             a,0,1 234 | spreadsheet
             a,0,5/a,1,1,234 | line 2: expected topic,partition,offset
             a,0,/a,1,5 | line 1: expected
             a,0,"5 | line 1: expected
+            a;0;5/a,1,6/a,2,7 | line 1: expected
+            a 0 5/a,1,6 | line 1: expected
+            a,0,5/Total/a,1,6 | line 2: expected
             a,0,-1 | not a whole number
             a,4294967296,1 | not a whole number
             a,0,1//a,0,2 | line 3: a-0 has the offset 2 here, and 1
@@ -116,7 +138,7 @@ class OffsetFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"plain", "a,b;c;d;e", " \"quoted\" ", "#1", "topic", "größe"})
+    @ValueSource(strings = {"plain", "a,b;c;d;e", " \"quoted\" ", "#1", "topic", "größe", "a\u00a0"})
     void theNameOfAGroupIsReadAsItWasWritten(String group) {
         assertThat(file.parse(OffsetFile.linesOf(group, OFFSETS), Set.of())).isEqualTo(Map.of(group, OFFSETS));
     }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReassignmentReaderTest {
     private static final String CLEAN = """
@@ -52,7 +53,8 @@ class ReassignmentReaderTest {
         typed.put("CR", GENERATED.replace("\n", "\r"));
         typed.put("no last line end", CLEAN.strip());
         typed.put("pretty", CLEAN.replaceAll("[,{\\[]", "$0\n\t"));
-        typed.put("no-break spaces", "\u00a0" + CLEAN.replace(":", ":\u00a0"));
+        typed.put("byte order mark", "\ufeff" + CLEAN.replace("{\"version", "{\n\"version"));
+        typed.put("a comment outside ASCII", "# für 5 €\n" + CLEAN);
         typed.put("trailing commas", CLEAN.replace("]}", ",],}").replace("}\n,]", "},\n]"));
         typed.put("comments", "# {\"old\":1}\n" + CLEAN.replace("},\n", "}, // why\n/* so */ # and\n") + "// end");
         typed.put("single quotes", CLEAN.replace('"', '\''));
@@ -65,11 +67,6 @@ class ReassignmentReaderTest {
                 {"from":[2,3],"topic":"a","replicas":[1,2],"partition":0}],"version":1}""");
         List<Named<byte[]>> forms = new ArrayList<>();
         typed.forEach((name, text) -> forms.add(Named.of(name, text.getBytes(StandardCharsets.UTF_8))));
-        for (String encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
-            forms.add(Named.of(encoding, CLEAN.getBytes(Charset.forName(encoding))));
-            forms.add(Named.of(encoding + " with a mark", ("\ufeff" + GENERATED).getBytes(Charset.forName(encoding))));
-        }
-        forms.add(Named.of("windows-1252", ("# für 5 €\n" + CLEAN).getBytes(Charset.forName("windows-1252"))));
         return forms.stream();
     }
 
@@ -78,6 +75,18 @@ class ReassignmentReaderTest {
     void aFileAsPeopleSaveItReadsLikeTheCleanOne(byte[] bytes) throws IOException {
         assertThat(entries(ReassignmentReader.proposed(Files.write(directory.resolve("plan.json"), bytes))))
                 .isEqualTo(ENTRIES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x-UTF-16LE-BOM", "UTF-16", "UTF-16LE", "UTF-16BE", "ISO-8859-1", "windows-1251"})
+    void aFileThatIsNotInUtf8IsRefused(String encoding) throws IOException {
+        String comment = encoding.startsWith("UTF") ? "" : "// \u00a7 1\n";
+        // The padding puts the second comment beyond what is decoded before the parser starts.
+        for (String text : List.of(comment + CLEAN, CLEAN.replace("},\n", "}," + " ".repeat(50_000) + comment))) {
+            Path file = Files.writeString(directory.resolve("plan.json"), text, Charset.forName(encoding));
+            assertThatThrownBy(() -> ReassignmentReader.proposed(file))
+                    .hasMessage(file + " is not text in UTF-8; save it as UTF-8");
+        }
     }
 
     @Test

@@ -41,16 +41,6 @@ final class LineReader {
         return position < limit;
     }
 
-    /** Up to so many of the bytes that {@link #hasNext} has read ahead. It does not block. */
-    byte[] peek(int maxLength) {
-        return Arrays.copyOfRange(buffer, position, Math.min(limit, position + maxLength));
-    }
-
-    /** Whether a read has met the end of the stream. After {@link #next}, it means that the line had no line feed. */
-    boolean hasEnded() {
-        return hasEnded;
-    }
-
     /**
      * The next line, without its ending. The last one needs none.
      *

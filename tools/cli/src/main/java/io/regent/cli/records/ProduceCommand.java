@@ -1,8 +1,6 @@
 package io.regent.cli.records;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.ImmutableMap;
@@ -25,7 +23,6 @@ import io.regent.common.HealthFinding;
 import io.regent.local.process.CleanUp;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -66,9 +63,6 @@ import picocli.CommandLine.Parameters;
 public final class ProduceCommand implements Callable<Integer> {
     /** Lines are limited because each is copied a few times, and has to fit into the command's heap. */
     private static final int MAX_LINE_BYTES = 64_000_000;
-
-    /** The encoding is judged by this many bytes at the start of the input. */
-    private static final int SAMPLE_BYTES = 512;
 
     private static final int BATCH_BYTES = 64 * 1024;
     private static final int BUFFER_BYTES = 8 << 20;
@@ -330,7 +324,6 @@ public final class ProduceCommand implements Callable<Integer> {
             throws IOException {
         LineReader lines = new LineReader(in, MAX_LINE_BYTES, raw);
         boolean hasFields = fromJson || parseKey || parseHeaders || separator != null;
-        byte[] start = lines.hasNext() ? lines.peek(SAMPLE_BYTES) : new byte[0];
         for (long number = 1; lines.hasNext(); number++) {
             if (deliveries.failure().isDone()) {
                 return false;
@@ -342,9 +335,6 @@ public final class ProduceCommand implements Callable<Integer> {
                             number,
                             "seems to be UTF-16; convert the input with \"iconv -f UTF-16 -t UTF-8\", or write its bytes with --raw");
                     return false;
-                }
-                if (number == 1 && !raw) {
-                    doubt(start, line, lines.hasEnded()).ifPresent(options::warn);
                 }
                 if (line.length > 0 || !hasFields) {
                     Message message = parser.parse(line);
@@ -368,25 +358,6 @@ public final class ProduceCommand implements Callable<Integer> {
     private static boolean looksLikeUtf16(byte[] line) {
         return new String(line, 0, Math.min(line.length, 2), ISO_8859_1).matches("\u00ff\u00fe|\u00fe\u00ff")
                 && (line.length == 2 || Bytes.contains(line, (byte) 0));
-    }
-
-    /** The warning for text that is probably not split or encoded as its user thinks. Binary input gets none. */
-    private static Optional<String> doubt(byte[] start, byte[] firstLine, boolean isOnlyLine) {
-        for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
-            String text = new String(start, 0, start.length - start.length % 2, charset);
-            // Almost any bytes decode as UTF-16, but only real text then has a line feed, or nothing but Latin letters.
-            if (text.matches("[\\s[^\\p{Cc}\\ufffd]]+") && (text.contains("\n") || text.matches("[\\s -\\xff]{2,}"))) {
-                return Optional.of(
-                        "the input seems to be " + charset + ", and its bytes are not converted; convert it with"
-                                + " \"iconv -f " + charset + " -t UTF-8\", or give --raw if these bytes are meant");
-            }
-        }
-        String text = isOnlyLine && Bytes.contains(firstLine, (byte) '\r') ? new String(firstLine, ISO_8859_1) : "";
-        return text.strip().contains("\r") && text.matches("[\\s\\P{Cntrl}]+")
-                ? Optional.of(
-                        "the input has carriage returns but no line feed, so all of it is one line; convert it with"
-                                + " \"tr '\\r' '\\n'\", or give --raw if one record is meant")
-                : Optional.empty();
     }
 
     private int report(ProducedLines deliveries, boolean hasReadAll, Destination destination) {

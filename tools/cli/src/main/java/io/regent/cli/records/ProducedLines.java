@@ -9,9 +9,7 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 /**
  * Counts what has become of the lines that {@code produce} has read. Any thread.
  *
- * <p>An empty line is skipped if lines have keys, headers or JSON. Two kinds of text are written as they are, with one
- * warning that {@code --raw} turns off. These are UTF-16 without a byte order mark, and text whose lines end only in
- * carriage returns, which becomes one record. Plain text cannot carry the separator in a key.
+ * <p>An empty line is skipped if lines have keys, headers or JSON. Plain text cannot carry the separator in a key.
  */
 final class ProducedLines {
     private final Consumer<String> warnings;

@@ -1,20 +1,13 @@
 package io.regent.cli.client;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.cli.operations.CommandCluster.Result;
 import io.regent.cli.records.Clients;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Input that no request can carry, or that {@code produce} probably misreads, against a {@link ScriptedKafka}. */
+/** Input that no request can carry, against a {@link ScriptedKafka}. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UnfitInputTest {
     private final Set<ApiKeys> requests = ConcurrentHashMap.newKeySet();
@@ -74,49 +67,5 @@ class UnfitInputTest {
 
         assertThat(result.out() + result.err()).doesNotContain("32,767");
         assertThat(requests).contains(ApiKeys.CREATE_TOPICS);
-    }
-
-    @Test
-    void textWithOnlyCarriageReturnsGetsOneWarningUnlessItIsRaw() {
-        for (String text : List.of("a\rb\rc\r", "a\rb", "caf\u008e\r".repeat(50_000))) {
-            assertThat(warnings(text, "")).containsOnlyOnce("carriage returns").contains("tr '\\r' '\\n'");
-            assertThat(warnings(text, " --raw")).isEmpty();
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"a\nb\n", "tea", "\nlate\n", "one\r\ntwo\r\n", "\u0447\u0430\u0439\n\u8336\n"})
-    void utf16WithoutAMarkGetsOneWarningUnlessItIsRaw(String text) {
-        for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
-            String bytes = new String(text.repeat(300).getBytes(charset), ISO_8859_1);
-
-            assertThat(warnings(bytes, "")).containsOnlyOnce("iconv -f " + charset);
-            assertThat(warnings(bytes, " --raw")).isEmpty();
-        }
-    }
-
-    @Test
-    void ordinaryTextAndBinaryInputGetNoWarning() {
-        byte[] random = new byte[10_000];
-        new Random(1).nextBytes(random);
-        List<String> inputs = List.of(
-                "",
-                "\n",
-                "a",
-                "a\nb",
-                "a\r\nb\r\n",
-                "a\r",
-                "10%\r100%\n",
-                "10%\r100%\ndone",
-                "k\0v\nl\0w\n",
-                "\0\0\0\0\1\r\6tea",
-                new String("\u0447\u0430\u0439\n\u8336\n".getBytes(UTF_8), ISO_8859_1),
-                new String(random, ISO_8859_1));
-
-        assertThat(inputs).allSatisfy(input -> assertThat(warnings(input, "")).isEmpty());
-    }
-
-    private String warnings(String input, String options) {
-        return regent.produce(input, "t --dry-run" + options).exitsWith(0).err();
     }
 }

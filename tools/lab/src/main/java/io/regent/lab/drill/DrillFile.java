@@ -26,8 +26,7 @@ import picocli.CommandLine.Model.OptionSpec;
  *
  * <p>The command line overrides the lines with options, but not the options on the line of a fault. A word that begins
  * with {@code #} starts a comment, unless it is quoted or is the value of an option. Letter case matters only in paths,
- * shell commands and broker settings. The file may be in UTF-8, UTF-16 or Windows-1252, and may have the quotes, dashes
- * and spaces of a word processor.
+ * shell commands and broker settings.
  *
  * <p>Immutable; any thread.
  *

@@ -15,30 +15,25 @@ import java.util.regex.Pattern;
  * A line of a {@link DrillFile}, in the words of a command line. Immutable; any thread.
  *
  * @param number from 1
- * @param words without the comment; faults and options are in lower case, and have plain dashes
+ * @param words without the comment; faults and options are in lower case
  */
 record DrillLine(int number, List<String> words) {
 
-    /** The quotes of a shell, and those that word processors put in their place. */
-    private static final String QUOTED =
-            "\"[^\"]*\"|'[^']*'|[\u201c\u201d\u201e\u00ab][^\u201c\u201d\u00bb]*[\u201c\u201d\u00bb]"
-                    + "|[\u2018\u2019\u201a][^\u2018\u2019]*[\u2018\u2019]";
-
-    private static final String QUOTES = "\"'\u201c\u201d\u201e\u00ab\u2018\u2019\u201a";
-    private static final String DASH = "[-\u2010-\u2015\u2212]";
-
-    /** Quotes count at the start of a word, and after the = of an option. Editors of DOS end a file with Ctrl-Z. */
+    /** Quotes count at the start of a word, and after the = of an option. */
     private static final Pattern WORD = Pattern.compile(
-            "(?<option>" + DASH + "[^\\s=]+=)?(?<quoted>" + QUOTED + ")|[^\\s\\x1a]+", Pattern.UNICODE_CHARACTER_CLASS);
+            "(?<option>-[^\\s=]+=)?(?<quoted>\"[^\"]*\"|'[^']*')|\\S+", Pattern.UNICODE_CHARACTER_CLASS);
 
-    private static final Pattern OPTION = Pattern.compile("(" + DASH + "+)(\\p{Alpha}[^=]*)(=.*)?", Pattern.DOTALL);
+    /** Punctuation outside ASCII in the place of a quote or a hyphen. It would silently become part of a value. */
+    private static final Pattern OTHER_PUNCTUATION = Pattern.compile("(?:-[^=]+=)?([\\p{P}&&\\P{ASCII}])");
+
+    private static final Pattern OPTION = Pattern.compile("(-+\\p{Alpha}[^=]*)(=.*)?", Pattern.DOTALL);
 
     /** The options whose values are words of Regent's own. The parser ignores the case of enums itself. */
     private static final Set<String> WITH_KEYWORD = Set.of("--victim");
 
     /**
      * @param takesValue whether an option is followed by a value, which stays as it was typed
-     * @throws CommandFailure if a quote is not closed
+     * @throws CommandFailure if a quote is not closed, or a word begins with punctuation outside ASCII
      */
     static DrillLine parse(int number, String text, Predicate<String> takesValue) {
         List<String> words = new ArrayList<>();
@@ -65,8 +60,12 @@ record DrillLine(int number, List<String> words) {
         if (quoted != null) {
             return Objects.requireNonNullElse(word.group("option"), "") + quoted.substring(1, quoted.length() - 1);
         }
-        if (QUOTES.indexOf(word.group().charAt(0)) >= 0) {
+        if (word.group().startsWith("\"") || word.group().startsWith("'")) {
             throw new CommandFailure("the quote " + word.group().charAt(0) + " is not closed");
+        }
+        Matcher punctuation = OTHER_PUNCTUATION.matcher(word.group());
+        if (punctuation.lookingAt()) {
+            throw new CommandFailure(punctuation.group(1) + " is not a plain quote or hyphen; type it in ASCII");
         }
         return word.group();
     }
@@ -76,9 +75,8 @@ record DrillLine(int number, List<String> words) {
         if (!option.matches()) {
             return isFirst ? keyword(word) : word;
         }
-        // Word processors turn two hyphens into one dash.
-        String name = (option.group(1).matches("-+") ? option.group(1) : "--") + keyword(option.group(2));
-        return option.group(3) == null ? name : name + plainValue(name, option.group(3));
+        String name = keyword(option.group(1));
+        return option.group(2) == null ? name : name + plainValue(name, option.group(2));
     }
 
     private static String plainValue(String option, String value) {
@@ -86,7 +84,7 @@ record DrillLine(int number, List<String> words) {
     }
 
     private static String keyword(String word) {
-        return word.replaceAll(DASH, "-").toLowerCase(Locale.ROOT);
+        return word.toLowerCase(Locale.ROOT);
     }
 
     /** Whether it has options for the whole drill, and no fault. */

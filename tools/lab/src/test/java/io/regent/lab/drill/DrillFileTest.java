@@ -70,19 +70,23 @@ class DrillFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"})
-    void everyEncodingAndLineEndMeansTheSame(String encoding) throws IOException {
-        for (String mark : encoding.startsWith("UTF") ? List.of("", "\ufeff") : List.of("")) {
-            for (String end : List.of("\n", "\r\n", "\r")) {
-                String text = mark + "\u2013html \u201cf\u00fcr Jo.html\u201d\n# \u00dcbung\nkill\u00a0--kills 2\n";
-                Path file = Files.writeString(
-                        directory.resolve("saved"), text.replace("\n", end), Charset.forName(encoding));
-                assertThat(DrillFile.read(file).lines())
-                        .containsExactly(
-                                new DrillLine(1, List.of("--html", "f\u00fcr Jo.html")),
-                                new DrillLine(3, List.of("kill", "--kills", "2")));
-            }
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void everyLineEndMeansTheSameWithOrWithoutAByteOrderMark(String end) throws IOException {
+        for (String mark : List.of("", "\ufeff")) {
+            String text = mark + "--html \"f\u00fcr Jo.html\"\n# \u00dcbung\nkill --kills 2\n";
+            Path file = Files.writeString(directory.resolve("saved"), text.replace("\n", end));
+            assertThat(DrillFile.read(file).lines())
+                    .containsExactly(
+                            new DrillLine(1, List.of("--html", "f\u00fcr Jo.html")),
+                            new DrillLine(3, List.of("kill", "--kills", "2")));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "windows-1252"})
+    void aFileThatIsNotInUtf8IsRefused(String encoding) throws IOException {
+        Path file = Files.writeString(directory.resolve("saved"), "# \u00dcbung\nkill\n", Charset.forName(encoding));
+        assertThatThrownBy(() -> DrillFile.read(file)).hasMessage(file + " is not text in UTF-8; save it as UTF-8");
     }
 
     @ParameterizedTest
@@ -91,10 +95,11 @@ class DrillFileTest {
             kill #once                                    | kill
             --keep #always                                | --keep
             Kill --Victim LEADER                          | kill,--victim,leader
-            CUT\u2011ZooKeeper \u2014victim=Leader        | cut-zookeeper,--victim=leader
+            CUT-ZooKeeper --VICTIM=Leader                 | cut-zookeeper,--victim=leader
             --override Rack=A#1 --html #1.HTML # report   | --override,Rack=A#1,--html,#1.HTML
             --kill-command 'Stop \u2013f # now' # ours    | --kill-command,Stop \u2013f # now
-            --kill-command=\u201eStop it\u201c            | --kill-command=Stop it
+            --kill-command="Stop it"                      | --kill-command=Stop it
+            --html \u00dcbung\u20131.html # \u201cours\u201d | --html,\u00dcbung\u20131.html
             --override a="b"                              | --override,a="b"
             """)
     void aLineIsReadAsItWasMeant(String line, String words) {
@@ -111,6 +116,9 @@ class DrillFileTest {
             kill;stop --brokers 4              | line 2: --brokers applies to the whole drill
             kill;znode --victim 2              | line 2: --fault znode chooses its own victim
             kill;stop;--victim nobody          | line 3: --victim must be controller
+            kill;--html \u201ca.html\u201d     | line 2: \u201c is not a plain quote or hyphen
+            kill;--html=\u201ea.html\u201c     | line 2: \u201e is not a plain quote or hyphen
+            kill \u2013kills 2                 | line 1: \u2013 is not a plain quote or hyphen
             kill;--html 'a b                   | line 2: the quote ' is not closed
             kill;--patience 90                 | line 2: there is no option --patience; did you mean --timeout?
             kill;--timeout 0                   | line 2: --timeout must be between

@@ -25,6 +25,9 @@ import org.apache.kafka.common.config.ConfigException;
 /**
  * A properties file, read exactly as Apache Kafka and ZooKeeper read it: by Java's rules, in ISO 8859-1. Immutable.
  *
+ * <p>Unlike them, it refuses a file in which a byte order mark or UTF-16 hides a key. Reading that key instead could
+ * move a node that has run without its {@code log.dirs} to an empty directory.
+ *
  * @param values with the overrides applied
  * @param warnings where those rules surprise people; each names the file, the line and the key, and none a value
  */
@@ -45,8 +48,8 @@ public record PropertiesFile(Map<String, String> values, List<String> warnings) 
     }
 
     /**
-     * As {@link #read}, but unlike Kafka it skips a byte order mark before a line. Files that were joined can have one
-     * before any line.
+     * As {@link #read}, but skips a byte order mark before a line, for a file that no node starts from. Files that were
+     * joined can have one before any line.
      */
     public static PropertiesFile readSkippingMarks(Path file) {
         return parse(nameOf(file), textOf(file).replaceAll("(?m)^" + PropertyLine.BYTE_ORDER_MARK, ""), Map.of());
@@ -95,12 +98,25 @@ public record PropertiesFile(Map<String, String> values, List<String> warnings) 
         List<Entry> entries = PropertyLine.split(text).stream()
                 .flatMap(line -> Entry.of(name, line).stream())
                 .toList();
+        entries.forEach(entry -> refuseHiddenKey(name, entry.line()));
         Map<String, String> values = PropertyLine.parse(text);
-        // No program knows such a key, and the line may be a comment.
+        // Java reads a mark before a comment or a blank line as a key.
         values.keySet().removeIf(key -> key.startsWith(PropertyLine.BYTE_ORDER_MARK));
         values.putAll(overrides);
         return new PropertiesFile(
                 Collections.unmodifiableMap(values), warnings(name, entries, values, overrides.keySet()));
+    }
+
+    private static void refuseHiddenKey(String file, PropertyLine line) {
+        if (line.hasKeyAfterMark()) {
+            throw new ConfigException(
+                    place(file, line) + "a byte order mark hides " + line.name().orElse("the key")
+                            + "; save the file without the mark. The key then takes effect, so check its value first");
+        }
+        if (line.hasKeyInUtf16()) {
+            throw new ConfigException(
+                    place(file, line) + "the line is in UTF-16; save the whole file as ASCII or ISO 8859-1");
+        }
     }
 
     private record Entry(PropertyLine line, String key, String value) {
@@ -143,12 +159,6 @@ public record PropertiesFile(Map<String, String> values, List<String> warnings) 
             return List.of();
         }
         String key = line.name().get();
-        if (entry.key().startsWith(PropertyLine.BYTE_ORDER_MARK)) {
-            return List.of(key + " has no effect, since a byte order mark stands before it; save the file without one");
-        }
-        if (line.text().contains("\0")) {
-            return List.of("the line has no effect, since it is in UTF-16; save the whole file as ASCII or ISO 8859-1");
-        }
         if (line.number() != last.number()) {
             return List.of(key + " is set again in line " + last.number() + ", which wins; remove one of them");
         }

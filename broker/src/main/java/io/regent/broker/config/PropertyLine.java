@@ -33,6 +33,8 @@ record PropertyLine(int number, String text) {
     private static final Pattern KEY = Pattern.compile("[ \t\f]*+(?:[^\\\\=: \t\f]|\\\\.)*+", Pattern.DOTALL);
     private static final Pattern NAME =
             Pattern.compile("[ \t\f]*+(?:" + BYTE_ORDER_MARK + ")?[ \t\f]*+([A-Za-z][\\w.-]*+)");
+    private static final Pattern KEY_AFTER_MARK = Pattern.compile("(?:[ \t\f]*+" + BYTE_ORDER_MARK + ")++[ \t\f]*+\\w");
+    private static final Pattern KEY_IN_UTF_16 = Pattern.compile("\0?\\w\0\\w\0");
 
     /** The entries of a file, without its comments and blank lines. */
     static List<PropertyLine> split(String file) {
@@ -83,6 +85,16 @@ record PropertyLine(int number, String text) {
                         && !PropertiesFile.LINE_OF_PEM.matcher(text.strip()).lookingAt()
                 ? Optional.of(name.group(1))
                 : Optional.empty();
+    }
+
+    /** Whether a byte order mark stands before a key, and not before a comment or a blank line. */
+    boolean hasKeyAfterMark() {
+        return KEY_AFTER_MARK.matcher(text).lookingAt();
+    }
+
+    /** Whether the key is in UTF-16, as in a line that PowerShell has appended to the file. */
+    boolean hasKeyInUtf16() {
+        return KEY_IN_UTF_16.matcher(text).lookingAt();
     }
 
     /** Whether it has only characters that always stand for themselves. */

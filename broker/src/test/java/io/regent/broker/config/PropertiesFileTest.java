@@ -77,9 +77,7 @@ class PropertiesFileTest {
                 "super.users=User:CN=a,\\\n  OU=b,\\\n  emailAddress=c",
                 "metric.reporters=com.example.Outer$Inner",
                 "ssl.keystore.key=-----BEGIN KEY-----\\nabcD\\\n  abcDef==\\n-----END KEY-----",
-                "config.providers=env, file\nbroker.id=${file:/a:id}\nssl.key.password=${env:PASSWORD}",
-                "\ufeff# first\nbroker.id=1",
-                "\ufeff\nbroker.id=1"
+                "config.providers=env, file\nbroker.id=${file:/a:id}\nssl.key.password=${env:PASSWORD}"
             })
     void anOrdinaryFileHasNoWarning(String text) {
         assertThat(saved(text).warnings()).isEmpty();
@@ -96,14 +94,37 @@ class PropertiesFileTest {
         assertThat(read.values()).isEqualTo(properties);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ^authorizer.class.name=hunter2\u00b6broker.id=1 | line 1: a byte order mark hides authorizer.class.name;
+            ^  log.dirs = /hunter2                          | line 1: a byte order mark hides log.dirs;
+            ^4lw.commands.whitelist=hunter2                 | line 1: a byte order mark hides the key;
+            broker.id=1\u00b6^log.dirs=/hunter2             | line 2: a byte order mark hides log.dirs;
+            """)
+    void aKeyAfterAByteOrderMarkIsRefused(String lines, String refusal) {
+        assertThatThrownBy(() -> saved(lines.replace('^', '\ufeff')))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith("server.properties, " + refusal)
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"# log.dirs=/a\n", "#log.dirs=/a\r\n", " ! first\n", "\n", " \r\n"})
+    void aByteOrderMarkBeforeACommentOrABlankLineChangesNothing(String firstLine) {
+        assertThat(saved("\ufeff" + firstLine + "broker.id=1")).isEqualTo(saved("broker.id=1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void aKeyThatWasAppendedInUtf16IsRefused(String encoding) {
+        byte[] appended = "zookeeper.connect=zk:2181\r\n".getBytes(Charset.forName(encoding));
+        assertThatThrownBy(() -> saved("broker.id=1\n" + new String(appended, StandardCharsets.ISO_8859_1)))
+                .hasMessageStartingWith("server.properties, line 2: the line is in UTF-16");
+    }
+
     @Test
-    void aByteOrderMarkHidesTheFirstKeyAsInKafka() {
-        PropertiesFile read = saved("\ufeffbroker.id=7\nnum.partitions=2");
-        assertThat(read.values()).containsOnlyKeys("num.partitions");
-        assertThat(read.warnings())
-                .singleElement()
-                .asString()
-                .contains("line 1: broker.id has no effect", "byte order mark");
+    void zeroBytesAfterTheLastLineAreNotTakenForUtf16() {
+        assertThat(saved("broker.id=1\n\0\0\0\0").values()).containsEntry("broker.id", "1");
     }
 
     @Test

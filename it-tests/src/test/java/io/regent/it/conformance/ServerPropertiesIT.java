@@ -1,6 +1,7 @@
 package io.regent.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -135,10 +136,23 @@ class ServerPropertiesIT {
     void whatEditorsSave() throws Exception {
         String text = "broker.id=7\n" + LEAST
                 + "broker.rack=Köln\nlog.dirs=/a,/b\nsecurity.inter.broker.protocol=PLAINTEXT\n";
-        for (Map.Entry<String, byte[]> saved : SavedFiles.of(text).entrySet()) {
+        Map<String, byte[]> files = SavedFiles.of(text);
+        // The next test has the one form that only Kafka takes.
+        files.remove("byte order mark");
+        for (Map.Entry<String, byte[]> saved : files.entrySet()) {
             compare(saved.getKey(), saved.getValue(), "");
         }
         assertSameWithAtLeast(12);
+    }
+
+    @Test
+    void aKeyThatKafkaLosesAfterAByteOrderMarkIsRefused() throws Exception {
+        Path file = Files.writeString(dir.resolve("server.properties"), "\ufeffmin.insync.replicas=2\n" + LEAST);
+
+        assertThat(KafkasClasses.within(kafka, () -> readByKafka(file)).orElseThrow())
+                .containsEntry("min.insync.replicas", "1");
+        assertThatThrownBy(() -> BrokerConfig.load(file, Map.of()))
+                .hasMessageContaining("a byte order mark hides min.insync.replicas");
     }
 
     private void assertSameWithAtLeast(int taken) {

@@ -2,10 +2,10 @@ package io.regent.container;
 
 import com.google.common.primitives.Ints;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.common.InputFile;
 import io.regent.broker.RegentConfigs;
 import io.regent.broker.log.files.LogDirNames;
 import io.regent.common.Printable;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * What a container starts, decided from its variables, files and mounts. Deciding reads files, and changes nothing.
@@ -96,22 +95,14 @@ record Setup(
     }
 
     private static Map<String, String> read(Path file) {
-        try {
-            return Files.isRegularFile(file)
-                    ? new HashMap<>(Utils.propsToStringMap(Utils.loadProps(file.toString())))
-                    : new HashMap<>();
-        } catch (IOException | IllegalArgumentException e) {
-            // The broker reads the file again, and says what is wrong with it.
-            return new HashMap<>(Map.of(ZOOKEEPER_CONNECT, ""));
-        }
+        return new HashMap<>(
+                Files.isRegularFile(file) ? InputFile.properties(file, Map.of()).values() : Map.of());
     }
 
     /** On request, on all addresses; or for this broker alone, if no ZooKeeper is named. */
     private static Optional<OwnZooKeeper.Place> ownZooKeeper(Draft draft, Path logDir) {
         Optional<Integer> port = draft.variable(ZOOKEEPER_PORT).map(text -> port(ZOOKEEPER_PORT, text));
-        // A file in UTF-16 or with a byte order mark names it too; the broker explains why it cannot read that.
-        boolean isNamed = draft.keys().keySet().stream()
-                .anyMatch(key -> key.replace("\0", "").endsWith(ZOOKEEPER_CONNECT));
+        boolean isNamed = draft.keys().containsKey(ZOOKEEPER_CONNECT);
         if (isNamed && port.isEmpty()) {
             return Optional.empty();
         }

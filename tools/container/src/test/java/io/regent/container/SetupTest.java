@@ -607,6 +607,24 @@ class SetupTest {
         assertThat(setup.warnings()).isEmpty();
     }
 
+    @Test
+    void aMountedFileWithAHiddenKeyIsRefusedBeforeAZooKeeperIsChosen() throws Exception {
+        Path file = write("mnt/shared/config/server.properties", "\ufeffzookeeper.connect=zk:2181\n");
+        mount("/mnt/shared/config/server.properties");
+        assertRefused(file + ", line 1: a byte order mark hides zookeeper.connect");
+
+        Files.writeString(file, "zookeeper.connect=zk:2181\n", StandardCharsets.UTF_16);
+        assertRefused(file + " is in UTF-16");
+    }
+
+    @Test
+    void aMountedFileMayHaveAByteOrderMarkBeforeAComment() throws Exception {
+        write("mnt/shared/config/server.properties", "\ufeff# Ours\r\nzookeeper.connect=zk:2181\r\n");
+        mount("/mnt/shared/config/server.properties");
+
+        assertThat(setup().zooKeeper()).isEmpty();
+    }
+
     private void assertRefused(String message, String... variables) {
         assertThatThrownBy(() -> setup(variables))
                 .isInstanceOf(CommandFailure.class)

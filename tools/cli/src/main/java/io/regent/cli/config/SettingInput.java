@@ -50,7 +50,7 @@ final class SettingInput {
     }
 
     static Map<String, String> ofFile(Path file, Consumer<String> warn) {
-        PropertiesFile read = InputFile.properties(file, Map.of());
+        PropertiesFile read = InputFile.properties(file, PropertiesFile::readSkippingMarks);
         if (read.values().isEmpty()) {
             throw new CommandFailure(read.withWarnings(PropertiesFile.nameOf(file) + " has no settings"));
         }

@@ -40,6 +40,16 @@ class ZooKeeperConfigTest {
     }
 
     @Test
+    void aByteOrderMarkIsRefusedBeforeAKeyButNotBeforeAComment() throws IOException {
+        String keys = "tickTime=500\nclientPort=2181\ndataDir=" + directory;
+        Path hidden = file("hidden.cfg", "\ufeff" + keys, StandardCharsets.UTF_8);
+        Path commented = file("commented.cfg", "\ufeff# Ours\n" + keys, StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> parsed(hidden, Map.of())).hasMessageContaining("a byte order mark hides tickTime");
+        assertThat(parsed(commented, Map.of()).getTickTime()).isEqualTo(500);
+    }
+
+    @Test
     void noLimitOnConnectionsBecomesOneThatZooKeeperDoesNotWarnOf() throws IOException {
         String property = "zookeeper.maxCnxns";
         Path file = file("zoo.cfg", "clientPort=2181\ndataDir=" + directory, StandardCharsets.UTF_8);

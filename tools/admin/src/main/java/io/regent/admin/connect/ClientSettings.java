@@ -162,6 +162,11 @@ public final class ClientSettings {
         return kafka;
     }
 
+    /** The value of {@code zookeeper.connect}, with which no command connects. */
+    public Optional<String> zooKeeperConnect() {
+        return Optional.ofNullable(keys.get("zookeeper.connect")).map(String::strip);
+    }
+
     /** @throws CommandFailure naming the key or the store that is wrong */
     public ZkSecurity zooKeeper() {
         try {

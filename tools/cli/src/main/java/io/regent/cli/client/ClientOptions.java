@@ -280,14 +280,9 @@ public final class ClientOptions {
                 local.runningZooKeeperConnect(), named().settings().orElseGet(local::clientSettings));
     }
 
-    /**
-     * Whether a file has given these brokers, and they are the local cluster's. Blank ones count only in the file of
-     * the option, because the variable's file is meant to name a cluster.
-     */
+    /** Whether a file has given these brokers, and they are the local cluster's. */
     private boolean leadsToLocalZooKeeper(Address brokers) {
-        return named().hasServersOfFile()
-                && ((brokers.text().isBlank() && !named().isFromVariables())
-                        || LocalServers.belongToLocalCluster(brokers.asBrokers()));
+        return named().hasServersOfFile() && LocalServers.belongToLocalCluster(brokers.asBrokers());
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -24,7 +25,7 @@ import org.apache.kafka.clients.CommonClientConfigs;
  *
  * @param isFromVariables whether no option names a cluster, so that the variables apply
  * @param hasServersOfFile whether the brokers come from a file
- * @param nearMisses a sentence for each misspelt name that would have named a cluster
+ * @param nearMisses a sentence for each key or variable that seems meant to name a cluster, but does not
  */
 record NamedCluster(
         Optional<Address> brokers,
@@ -34,7 +35,7 @@ record NamedCluster(
         boolean hasServersOfFile,
         List<String> nearMisses) {
     private static final String SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
-    private static final String MISSPELT_SERVERS = "bootstrap.server";
+    private static final Pattern MISSPELT_SERVERS = Pattern.compile("(?i)bootstrap[._-]servers?");
 
     /** What the command line says. At most one of the first three is given. */
     record Options(
@@ -71,7 +72,7 @@ record NamedCluster(
         if (brokers.isPresent() || zooKeeper.isPresent() || options.hasDirectory()) {
             return new NamedCluster(brokers, zooKeeper, options.file(), false, false, List.of());
         }
-        brokers = valueIn(options.file(), SERVERS, "--command-config");
+        brokers = serversIn(options.file(), "--command-config");
         if (brokers.isPresent()) {
             return new NamedCluster(brokers, zooKeeper, options.file(), false, true, List.of());
         }
@@ -85,12 +86,11 @@ record NamedCluster(
         Optional<Address> zooKeeper = variables.zooKeeper().map(text -> new Address(ClusterVariables.ZOOKEEPER, text));
         Optional<ClientSettings> namingFile = brokers.isEmpty() && zooKeeper.isEmpty() ? settings : givenFile;
         String source = givenFile.isPresent() ? "--command-config" : ClusterVariables.COMMAND_CONFIG;
-        Optional<Address> servers = valueIn(namingFile, SERVERS, source);
+        Optional<Address> servers = serversIn(namingFile, source);
 
         List<String> nearMisses = new ArrayList<>();
         if (servers.isEmpty()) {
-            valueIn(namingFile, MISSPELT_SERVERS, source)
-                    .ifPresent(key -> nearMisses.add(key.source() + " names no cluster; rename it to " + SERVERS));
+            namingFile.ifPresent(file -> nearMisses.addAll(nearMissesIn(file, source, variables)));
         }
         // A variable that is meant for another program may repeat the servers of the file.
         Optional<String> plural = variables.misspeltBootstrap();
@@ -104,8 +104,22 @@ record NamedCluster(
                 brokers.or(() -> servers), zooKeeper, settings, true, servers.isPresent(), List.copyOf(nearMisses));
     }
 
-    private static Optional<Address> valueIn(Optional<ClientSettings> file, String key, String source) {
-        return file.map(each -> each.kafka().get(key)).map(text -> new Address(key + " in " + source, text));
+    private static Optional<Address> serversIn(Optional<ClientSettings> file, String source) {
+        return file.map(each -> each.kafka().get(SERVERS)).map(text -> new Address(SERVERS + " in " + source, text));
+    }
+
+    /** Returns the near misses among the keys of a file that has no servers. */
+    private static List<String> nearMissesIn(ClientSettings file, String source, ClusterVariables variables) {
+        Stream<String> misspelt = file.kafka().keySet().stream()
+                .filter(MISSPELT_SERVERS.asMatchPredicate())
+                .sorted()
+                .map(key -> key + " in " + source + " names no cluster; rename it to " + SERVERS);
+        // A broker's own file may serve as the login for the ZooKeeper that the variable names.
+        Optional<String> zooKeeper = file.zooKeeperConnect()
+                .filter(connect -> !variables.zooKeeper().equals(Optional.of(connect)))
+                .map(connect ->
+                        "zookeeper.connect in " + source + " names no cluster; give its value with --zookeeper");
+        return Stream.concat(misspelt, zooKeeper.stream()).toList();
     }
 
     /** Says that the two addresses lead to different clusters, and how to correct that. */

@@ -321,8 +321,49 @@ class ClusterChoiceTest {
     }
 
     @Test
-    void blankServersStopNoCommandThatWorksInZooKeeper() throws IOException {
-        run(Map.of(), "znodes shell stat /brokers/topics/local" + config("bootstrap.servers="))
+    void blankServersLeadNoCommandToTheLocalCluster() throws IOException {
+        String blank = config("bootstrap.servers=");
+
+        assertSoftly(softly -> connectingCommands().forEach(command -> {
+            String call = callOf(command);
+            Result result = run(Map.of(ZOOKEEPER, prod.connect()), call + blank);
+            softly.assertThat(result.exitCode()).as(call).isEqualTo(1);
+            softly.assertThat(result.out() + result.err())
+                    .as(call)
+                    .contains(
+                            NEEDING_ZOOKEEPER.contains(nameOf(command))
+                                    ? "give --zookeeper"
+                                    : "bootstrap.servers in --command-config must be HOST:PORT");
+        }));
+    }
+
+    @Test
+    void blankServersStopNoCommandWhoseOptionNamesTheCluster() throws IOException {
+        String blank = config("bootstrap.servers=");
+
+        run(Map.of(), "znodes shell stat /brokers/topics/local --dir ~/data/cluster" + blank)
+                .exitsWith(0);
+        assertThat(run(Map.of(), "topic list --dir ~/data/cluster" + blank)
+                        .exitsWith(0)
+                        .out())
+                .contains("local");
+        run(Map.of(), "znodes shell stat /brokers/topics/prod --zookeeper " + prod.connect() + blank)
+                .exitsWith(0);
+    }
+
+    @Test
+    void theZooKeeperOfAFileStopsAChangeUnlessAnOptionOrTheVariableNamesItToo() throws IOException {
+        String ofProd = config("zookeeper.connect=" + prod.connect());
+        String nearMiss = "zookeeper.connect in --command-config names no cluster";
+
+        assertThat(run(Map.of(), "topic list" + ofProd).exitsWith(0).err()).contains(nearMiss);
+        assertThat(run(Map.of(), "topic delete local --dry-run" + ofProd)
+                        .exitsWith(1)
+                        .err())
+                .contains(nearMiss, "Nothing was changed");
+        run(Map.of(ZOOKEEPER, prod.connect()), "topic delete prod --dry-run" + ofProd)
+                .exitsWith(0);
+        run(Map.of(), "topic delete prod --dry-run --zookeeper " + prod.connect() + ofProd)
                 .exitsWith(0);
     }
 

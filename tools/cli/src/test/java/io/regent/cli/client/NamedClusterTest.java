@@ -106,6 +106,29 @@ class NamedClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            zookeeper.connect                   | ''      | 1
+            zookeeper.connect                   | other:1 | 1
+            zookeeper.connect                   | file:1  | 0
+            zookeeper.connect bootstrap.servers | ''      | 0
+            zookeeper.clientCnxnSocket          | ''      | 0
+            BOOTSTRAP.SERVERS                   | ''      | 1
+            bootstrap_servers                   | ''      | 1
+            """)
+    void aKeyIsANearMissIfItHoldsAnAddressThatIsNotUsed(String keys, String zooKeeperVariable, int nearMisses) {
+        var file = ClientSettings.of(words(keys).stream().collect(Collectors.toMap(key -> key, key -> "file:1")));
+
+        NamedCluster cluster = NamedCluster.choose(
+                new NamedCluster.Options(Optional.empty(), Optional.empty(), false, Optional.of(file)),
+                ClusterVariables.in(Map.of("REGENT_ZOOKEEPER", zooKeeperVariable)),
+                Optional::empty);
+
+        assertThat(cluster.nearMisses())
+                .hasSize(nearMisses)
+                .allMatch(text -> text.startsWith(keys + " in --command-config"));
+    }
+
     @Test
     void theMisspeltVariableIsNoNearMissIfItRepeatsTheServersOfTheFile() {
         NamedCluster cluster = NamedCluster.choose(

@@ -36,7 +36,8 @@ public final class SavedText {
     }
 
     /**
-     * Returns the lines of a small file. It is read once, so it may be a pipe; {@code -} is standard input.
+     * Returns the lines of a small file. It is read once, so it may be a pipe; {@code -} is standard input. A byte
+     * order mark is skipped before any line, because a file that was joined from several has one before each part.
      *
      * @throws CommandFailure naming the file and why it cannot be read
      */
@@ -52,7 +53,7 @@ public final class SavedText {
             if (text.contains("\0")) {
                 throw notUtf8(name);
             }
-            return text.lines().toList();
+            return text.replaceAll("(?m)^\ufeff", "").lines().toList();
         } catch (CharacterCodingException e) {
             throw notUtf8(name);
         } catch (AccessDeniedException e) {

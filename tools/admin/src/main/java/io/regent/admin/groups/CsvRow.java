@@ -25,10 +25,7 @@ record CsvRow(int line, String text, List<String> cells) {
     /** An empty row of a spreadsheet, or its note on the separator. */
     private static final Pattern NO_ROW = Pattern.compile("[\\s,;|\"]*|\"?sep=.\"?\\s*");
 
-    /**
-     * The invisible characters around a cell without quotes, which would otherwise name another group. A file that was
-     * joined from several has a byte order mark before the first cell of each part.
-     */
+    /** The invisible characters around a cell without quotes, which would otherwise name another group. */
     private static final CharMatcher PADDING = CharMatcher.whitespace().or(CharMatcher.anyOf("\u200b\ufeff"));
 
     /** Splits the lines at the separator that gives the most of them enough cells. */

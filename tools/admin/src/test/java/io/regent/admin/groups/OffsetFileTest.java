@@ -80,6 +80,7 @@ class OffsetFileTest {
                 "g,a,0,1234\rother,a,0,7\rg,b,1,0",
                 "\ufeff\"a\",\"0\",\"1234\"\r\n\r\n b , 1 , 0\u00a0\r\n",
                 "\ufeffg,a,0,1234\r\n\ufeffg\u00a0,b,1,0\r\n",
+                "\ufeff\"g\",\"a\",0,1234\r\n\ufeff\r\n\ufeff# the second part\r\n\ufeff\"g\",\"b\",1,0\r\n",
                 "Offsets of 2026-01-05,,,\n,,,\ng,a,0,1234\ng,b,1,0",
                 "sep=;\nSaved offsets;;\n;;\nTopic;Partition;Offset;\na;0;1234;\nb;1;0;",
                 "CURRENT-OFFSET\tGroup ID\tpartition\ttopic\n1234\tg\t0\ta\n0\tg\t1\tb",

@@ -82,6 +82,13 @@ class DrillFileTest {
         }
     }
 
+    @Test
+    void eachPartOfAJoinedFileMayBeginWithAByteOrderMark() throws IOException {
+        Path file = Files.writeString(directory.resolve("joined"), "\ufeffkill\n\ufeff# next\n\ufeffhang\n");
+        assertThat(DrillFile.read(file).lines())
+                .containsExactly(new DrillLine(1, List.of("kill")), new DrillLine(3, List.of("hang")));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "UTF-16LE", "windows-1252"})
     void aFileThatIsNotInUtf8IsRefused(String encoding) throws IOException {

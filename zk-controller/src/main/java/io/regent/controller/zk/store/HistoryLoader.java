@@ -186,7 +186,7 @@ record HistoryLoader(ZkHandle handle, int maxInFlight) {
                         throw failure;
                     }
                     LOG.warn(
-                            "Cannot delete the children of {}: {}. Delete them before Regent 0.9 or older is the controller again.",
+                            "Cannot delete the children of {}: {}. They are obsolete; delete them before you migrate to KRaft.",
                             ObsoleteClaimsZnode.PARENT,
                             failure.getMessage());
                     return List.of();

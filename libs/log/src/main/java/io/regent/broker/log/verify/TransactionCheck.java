@@ -151,7 +151,7 @@ public final class TransactionCheck {
         } else if (stable > entry.offset() + 1 && highStableOffset.isEmpty()) {
             highStableOffset = Optional.of("The entry for the abort at offset " + entry.offset()
                     + " has too high a stable offset, " + stable + " instead of at most " + (entry.offset() + 1)
-                    + ". With such an index, Kafka and Regent up to 1.1.0 can serve aborted records as committed.");
+                    + ". With such an index, Kafka can serve aborted records as committed.");
         }
     }
 

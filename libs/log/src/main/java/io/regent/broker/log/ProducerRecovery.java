@@ -36,7 +36,9 @@ public final class ProducerRecovery {
         }
         // The segment may not be among the opened ones yet.
         boolean hasUnseenGaps = log.config.compact && !log.segments.contains(segment.baseOffset());
-        loader.reload(state.get(), logStartOffset, segment.baseOffset(), hasUnseenGaps);
+        // Recovery replays the whole segment, so the snapshot at its start is of use even below the log start.
+        long from = Math.min(logStartOffset, segment.baseOffset());
+        loader.reload(state.get(), from, segment.baseOffset(), hasUnseenGaps);
         return state.get().isComplete();
     }
 
@@ -47,8 +49,9 @@ public final class ProducerRecovery {
         ResumePointFile.decode(point.producers(), resumed::loadProducerEntry);
         // The state is at the point already, so the truncation only deletes snapshots, and loads none.
         resumed.setEndOffset(point.offset());
-        resumed.truncateAndReload(logStartOffset, point.offset());
-        return resumed.snapshots().latestOffset().orElse(logStartOffset) == point.offset();
+        long from = Math.min(logStartOffset, point.baseOffset());
+        resumed.truncateAndReload(from, point.offset(), log.segments::contains);
+        return resumed.snapshots().latestOffset().orElse(from) == point.offset();
     }
 
     /** Takes the next batch of format 2, and adds an abort to its segment's transaction index. */
@@ -74,7 +77,7 @@ public final class ProducerRecovery {
 
     /** Continues with the state of the recovery if that has reached the log end, and otherwise loads it. */
     ProducerStates loadAt(long logStart, long end, boolean isClean, boolean isRebuilt) throws IOException {
-        Optional<ProducerStates> atEnd = state.filter(found -> found.endOffset() == end && end > logStart);
+        Optional<ProducerStates> atEnd = state.filter(found -> found.endOffset() == end);
         ProducerStates producers = atEnd.isPresent() ? atEnd.get() : newState();
         // The recovery of a rolled segment may have left a stray snapshot that the listing does not show.
         if ((isRebuilt && log.segments.numberOfSegments() > 1) || log.listing().hasStraySnapshots(log.segments)) {

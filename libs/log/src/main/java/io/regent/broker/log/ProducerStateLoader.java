@@ -63,7 +63,8 @@ final class ProducerStateLoader {
             throws IOException {
         Set<Long> snapshotOffsets = snapshotOffsets(lastOffset);
         boolean loadsSnapshot = producers.endOffset() != lastOffset;
-        producers.truncateAndReload(logStartOffset, lastOffset);
+        producers.truncateAndReload(
+                logStartOffset, lastOffset, offset -> offset == logStartOffset || segments.contains(offset));
         while (loadsSnapshot && OutdatedSnapshots.isOutdated(producers, segments, hasUnseenGaps)) {
             producers.discardSnapshot(logStartOffset);
         }

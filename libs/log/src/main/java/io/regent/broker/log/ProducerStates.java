@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.utils.Time;
@@ -181,9 +182,13 @@ final class ProducerStates {
     /**
      * Deletes the snapshots outside the log. Unless the state is at the log end already, it returns to the latest
      * intact snapshot or to the log start. The caller then replays the later records, and calls {@link #reloaded}.
+     *
+     * @param isKept selects snapshots at or below the log start. They have the producers of deleted records, which a
+     *     later start can get nowhere else. An open log knows those producers better, and does not read them
      */
-    void truncateAndReload(long logStartOffset, long logEndOffset) throws IOException {
-        snapshots.deleteIf(offset -> offset <= logStartOffset || offset > logEndOffset);
+    void truncateAndReload(long logStartOffset, long logEndOffset, LongPredicate isKept) throws IOException {
+        snapshots.deleteIf(offset -> (offset <= logStartOffset && !isKept.test(offset)) || offset > logEndOffset);
+        snapshots.ignoreBelow(shared.isPresent() ? logStartOffset + 1 : logStartOffset);
         if (endOffset != logEndOffset) {
             phase = shared.isPresent() ? Phase.RELOADING : Phase.LOADING;
             forgottenUpTo = Math.min(forgottenUpTo, logEndOffset - 1);
@@ -390,6 +395,7 @@ final class ProducerStates {
         transactions.clear();
         transactions.dropUnusedAges();
         snapshots.deleteIf(any -> true);
+        snapshots.ignoreBelow(0);
         forgottenUpTo = -1;
         savedUpTo = offset;
         endOffset = offset;

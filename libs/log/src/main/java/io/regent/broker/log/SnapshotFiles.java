@@ -37,6 +37,7 @@ final class SnapshotFiles {
     private final NavigableSet<Long> offsets;
     private final DiskSpace space;
     private File dir;
+    private long ignoredBelow;
 
     SnapshotFiles(LogListing listing, DiskSpace space) {
         this.offsets = new TreeSet<>(listing.snapshots().keySet());
@@ -52,8 +53,15 @@ final class SnapshotFiles {
         return LogFileUtils.producerSnapshotFile(dir, offset);
     }
 
+    /** Hides older snapshots from {@link #latestOffset}, and keeps their files. */
+    void ignoreBelow(long offset) {
+        ignoredBelow = offset;
+    }
+
     OptionalLong latestOffset() {
-        return offsets.isEmpty() ? OptionalLong.empty() : OptionalLong.of(offsets.last());
+        return offsets.isEmpty() || offsets.last() < ignoredBelow
+                ? OptionalLong.empty()
+                : OptionalLong.of(offsets.last());
     }
 
     /** Writes a snapshot without flushing it. A full disk only returns false, since a replay can rebuild the state. */

@@ -236,7 +236,7 @@ class ProducerStatesTest {
             log.tailMap(end).clear();
             // At time 0, Kafka expires nobody while it reads a snapshot. Regent does that after the replay.
             kafka.truncateAndReload(start, end, 0);
-            regent.truncateAndReload(start, end);
+            regent.truncateAndReload(start, end, snapshot -> false);
             compare();
             for (RecordBatch batch :
                     new ArrayList<>(log.tailMap(kafka.mapEndOffset()).values())) {

@@ -8,6 +8,7 @@ import static io.regent.broker.log.LogFixture.roll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.log.recovery.LogLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a log knows after a truncation about a producer whose batches lie below the log start. */
+/** What a log knows after a truncation or a restart about a producer whose batches lie below the log start. */
 class ProducersOfDeletedRecordsTest {
     private static final long PRODUCER = 7;
 
@@ -87,6 +89,50 @@ class ProducersOfDeletedRecordsTest {
         log = fixture.open(config());
 
         assertThat(send(0, 1)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void theProducerIsKnownAfterAllRecordsAreDeletedAndTheBrokerRestartsTwice(
+            boolean isClean, boolean removesSegments) {
+        log.maybeIncrementLogStartOffset(3, LogStartOffsetIncrementReason.ClientRecordDeletion);
+        if (removesSegments) {
+            roll(log);
+            log.deleteOldSegments();
+        }
+
+        restart(isClean);
+        restart(!isClean);
+
+        assertThat(send(0, 1)).isEqualTo(1);
+        assertThat(log.logEndOffset()).isEqualTo(3);
+        assertThatThrownBy(() -> send(0, 3)).isInstanceOf(OutOfOrderSequenceException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3, 4})
+    void theProducerIsKnownAfterKillsAndATruncationWhereverTheLogStarts(long logStart) {
+        append(log, "last");
+        log.updateHighWatermark(4);
+        log.maybeIncrementLogStartOffset(logStart, LogStartOffsetIncrementReason.ClientRecordDeletion);
+        log.deleteOldSegments();
+
+        restart(false);
+        append(log, "truncated");
+        log.truncateTo(4);
+        restart(false);
+
+        assertThat(send(0, 1)).isEqualTo(1);
+    }
+
+    private void restart(boolean isClean) {
+        if (isClean) {
+            log.close();
+        } else {
+            log.closeHandlers();
+        }
+        long recoveryPoint = log.store().flushes().recoveryPoint();
+        log = fixture.open(config(), new LogLoader.Checkpoints(isClean, log.logStartOffset(), recoveryPoint));
     }
 
     @Test

@@ -11,8 +11,9 @@ import java.util.Optional;
  * @param sinceTick when it began
  * @param ordered whether an operator requested an unclean election
  * @param probes at most one for each subject
+ * @param awaited the replicas that must report their logs, because the broker that would lead has lost its storage
  */
-public record LogComparison(long sinceTick, boolean ordered, List<Probe> probes) {
+public record LogComparison(long sinceTick, boolean ordered, List<Probe> probes, Replicas awaited) {
 
     /** What a probe is about: a broker's log below a limit, as in {@link LogQuestion}. */
     public record Subject(int brokerId, long limit) {}
@@ -31,11 +32,15 @@ public record LogComparison(long sinceTick, boolean ordered, List<Probe> probes)
     }
 
     public static LogComparison begin(long tick) {
-        return new LogComparison(tick, false, List.of());
+        return new LogComparison(tick, false, List.of(), Replicas.NONE);
     }
 
     public LogComparison asRequested() {
-        return new LogComparison(sinceTick, true, probes);
+        return new LogComparison(sinceTick, true, probes, awaited);
+    }
+
+    public LogComparison awaiting(Replicas replicas) {
+        return new LogComparison(sinceTick, ordered, probes, replicas);
     }
 
     public Optional<Probe> probe(Subject subject) {
@@ -48,7 +53,7 @@ public record LogComparison(long sinceTick, boolean ordered, List<Probe> probes)
         int index = indexOf(probe.brokerId(), probe.limit());
         Probe[] next = probes.toArray(new Probe[Math.max(probes.size(), index + 1)]);
         next[index] = probe;
-        return new LogComparison(sinceTick, ordered, List.of(next));
+        return new LogComparison(sinceTick, ordered, List.of(next), awaited);
     }
 
     /** The position of the probe about this subject, or the number of probes if there is none. */

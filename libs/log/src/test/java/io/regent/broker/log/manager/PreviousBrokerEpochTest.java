@@ -13,9 +13,12 @@ import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
+import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +98,67 @@ class PreviousBrokerEpochTest {
 
     private PartitionLog orders() {
         return manager.getLog(ORDERS).orElseThrow();
+    }
+
+    /** Runs the broker once more, commits an unflushed record, kills it, and returns its incarnation. */
+    private String killAfterCommit() {
+        start();
+        append(orders(), "4");
+        manager.writeHighWatermarks(PartitionLog::logEndOffset);
+        String incarnation = manager.incarnation();
+        kill();
+        return incarnation;
+    }
+
+    private void kill() {
+        manager.stopWriting();
+        manager.close();
+    }
+
+    @Test
+    void aKillKeepsTheIncarnationEvenInTheMiddleOfAWrite() throws IOException {
+        String before = killAfterCommit();
+        Files.write(temp.resolve(LAST_SEGMENT + ".log"), new byte[] {1, 2, 3}, StandardOpenOption.APPEND);
+
+        assertThat(start()).isEqualTo(UNCLEAN);
+        assertThat(manager.incarnation()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "a/orders-0", LAST_SEGMENT + ".log"})
+    void lostFilesChangeTheIncarnationOnce(String path) throws IOException {
+        String before = killAfterCommit();
+        Utils.delete(temp.resolve(path).toFile());
+
+        start();
+        String after = manager.incarnation();
+        manager.writeHighWatermarks(PartitionLog::logEndOffset);
+        kill();
+        start();
+
+        assertThat(after).isNotEqualTo(before).isEqualTo(manager.incarnation());
+    }
+
+    @Test
+    void losingACommittedRecordThatWasNeverFlushedChangesTheIncarnation() throws IOException {
+        String before = killAfterCommit();
+        try (FileChannel file = FileChannel.open(temp.resolve(LAST_SEGMENT + ".log"), StandardOpenOption.WRITE)) {
+            file.truncate(file.size() / 2);
+        }
+
+        start();
+
+        assertThat(orders().logEndOffset()).isEqualTo(3);
+        assertThat(manager.incarnation()).isNotEqualTo(before);
+    }
+
+    @Test
+    void aDirectoryInWhichOnlyHiddenFilesRemainIsUnclean() throws IOException {
+        for (File file : temp.resolve("a").toFile().listFiles((dir, name) -> !name.startsWith("."))) {
+            Utils.delete(file);
+        }
+
+        assertThat(start()).isEqualTo(UNCLEAN);
     }
 
     @Test

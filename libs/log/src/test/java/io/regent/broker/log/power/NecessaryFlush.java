@@ -13,6 +13,8 @@ import java.util.stream.Stream;
  *       topic.
  *   <li>Records, the names of new segments and leader epochs are flushed before the recovery point rises or a resume
  *       point is written, or recovery would trust what is lost.
+ *   <li>Records and the names of new segments are flushed before a leader commits them without a suspected follower, or
+ *       acknowledged records would be lost.
  *   <li>A rolled segment, its three indexes and the directory are flushed in the background, or the roll's note would
  *       be gone too early.
  *   <li>The directory is flushed when a truncation removes whole segments, or those would return.
@@ -39,6 +41,8 @@ enum NecessaryFlush {
     EPOCHS("EpochCheckpoint.flushPending", ".tmp", "APPEND FLUSH NEW_EPOCH APPEND ROLL BACKGROUND_TASKS CHECKPOINTS"),
     RECORDS("FlushProgress.flush", ".log", "APPEND FLUSH"),
     NEW_SEGMENT("FlushProgress.flush", "/", "APPEND FLUSH ROLL APPEND FLUSH"),
+    COMMITTED_RECORDS("FlushProgress.flushRecords", ".log", "APPEND NEW_EPOCH APPEND ROLL APPEND FLUSH_RECORDS"),
+    COMMITTED_SEGMENT("FlushProgress.flushRecords", "/", "APPEND FLUSH_RECORDS ROLL APPEND FLUSH_RECORDS"),
     ROLLED_RECORDS("LogMaintenance.flushRoll", ".log", "APPEND ROLL BACKGROUND_TASKS"),
     ROLLED_OFFSET_INDEX("LogMaintenance.flushRoll", ".index", "APPEND APPEND ROLL BACKGROUND_TASKS STOP"),
     ROLLED_TIME_INDEX("LogMaintenance.flushRoll", ".timeindex", "APPEND FLUSH ROLL BACKGROUND_TASKS STOP"),

@@ -35,6 +35,8 @@ final class Workload {
         NEW_EPOCH(2),
         ROLL(3),
         FLUSH(2),
+        /** Flushes no indexes, as a leader does before a commit. */
+        FLUSH_RECORDS(3),
         BACKGROUND_TASKS(3),
         CHECKPOINTS(3),
         /** Makes a resume point as for a busy log, while a producer writes. */
@@ -148,6 +150,10 @@ final class Workload {
             case ROLL -> LogFixture.roll(log());
             case FLUSH -> {
                 log().flush();
+                flushedTo = log().logEndOffset();
+            }
+            case FLUSH_RECORDS -> {
+                log().flushRecords();
                 flushedTo = log().logEndOffset();
             }
             case BACKGROUND_TASKS -> broker.scheduler.advance(random.nextBoolean() ? 0 : 1_000);

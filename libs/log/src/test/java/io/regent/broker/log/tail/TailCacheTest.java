@@ -69,6 +69,7 @@ class TailCacheTest {
                 own.appendedBytes(),
                 own.pendingWrites(),
                 own.spaces(),
+                own.writebacks(),
                 new AtomicReference<>(partition -> {}),
                 List.of());
         logs.add(LogLoader.open(

@@ -58,6 +58,9 @@ public enum RegentTag {
     /** To a repair, beside KAFKA_STORAGE_ERROR: the replica has no bytes up to this offset. */
     MISSING_BELOW(20_304, "Fetch", Direction.RESPONSE),
 
+    /** The controller suspects these brokers, so Kafka would still have them in its ISRs. */
+    SUSPECTED_BROKERS(20_600, "LeaderAndIsr", Direction.REQUEST),
+
     /** The follower lacks records below this offset, and would copy a sound log again. */
     LACKING_BELOW(20_305, "ListOffsets", Direction.REQUEST),
     /** The leader knows of no damage in its log, which ends at this offset. */

@@ -28,6 +28,7 @@ public record PartitionContext(
         Fence fence,
         Takeover takeover,
         Supplier<UnreliablePeers> unreliablePeers,
+        CommitFlushes flushes,
         DelayedOperations operations,
         ReplicaMetrics metrics,
         TopicTraffic traffic,

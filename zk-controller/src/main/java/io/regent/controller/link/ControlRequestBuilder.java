@@ -4,6 +4,7 @@ import io.regent.controller.core.decision.StopReplica;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.link.transport.Body;
 import io.regent.controller.link.transport.LinkSettings;
+import io.regent.controller.link.transport.SuspectedBrokersTag;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Endpoint;
@@ -84,7 +85,9 @@ final class ControlRequestBuilder {
         TopicSerializer topics = new TopicSerializer(new LeaderAndIsrFormat(version), batch.topics());
         return TopicsBody.of(
                 leaderAndIsrOf(brokerEpoch),
-                leaderAndIsrOf(brokerEpoch).setLiveLeaders(liveLeaders(topics.leaders(), batch.image())),
+                SuspectedBrokersTag.addTo(
+                                leaderAndIsrOf(brokerEpoch), batch.image().suspected())
+                        .setLiveLeaders(liveLeaders(topics.leaders(), batch.image())),
                 topics,
                 version);
     }

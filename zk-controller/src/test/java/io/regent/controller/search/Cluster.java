@@ -424,7 +424,7 @@ final class Cluster {
             return false;
         }
         Replicas alive = state().isr().filter(id -> node(id).hasSession() && !node(id).isIn(leader.verdicts));
-        boolean keepsOut = new UnreliablePeers(Set.of(), Set.of(follower.id))
+        boolean keepsOut = new UnreliablePeers(Set.of(), Set.of(follower.id), Set.of(), Set.of())
                 .keepsOut(follower.id, state().isr().toList(), minIsr, alive::contains);
         Property.LEAVES_ENOUGH_MEMBERS.require(!keepsOut || alive.size() >= Math.max(2, minIsr), this);
         return keepsOut;
@@ -433,7 +433,7 @@ final class Cluster {
     private void removeCutOffFollower(Node follower) {
         Node leader = leader().orElseThrow();
         Replicas fetching = state().isr().filter(id -> id == leader.id || follows(node(id), leader));
-        Set<Integer> leaving = new UnreliablePeers(Set.of(follower.id), Set.of())
+        Set<Integer> leaving = new UnreliablePeers(Set.of(follower.id), Set.of(), Set.of(), Set.of())
                 .removable(
                         state().isr().toList(),
                         minIsr,

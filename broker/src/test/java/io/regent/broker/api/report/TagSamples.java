@@ -15,6 +15,7 @@ import io.regent.controller.link.transport.BrokerResponse;
 import io.regent.controller.link.transport.HandoverTags;
 import io.regent.controller.link.transport.LogDirsFormat;
 import io.regent.controller.link.transport.StandbyTag;
+import io.regent.controller.link.transport.SuspectedBrokersTag;
 import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.port.HandoverQuestion.Readiness;
 import io.regent.controller.port.HandoverQuestion.Successor;
@@ -44,6 +45,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.LeaderAndIsrRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -139,7 +141,7 @@ final class TagSamples {
     private TagSamples() {}
 
     static List<Sample<?>> all() {
-        return Stream.of(ofHealth(), ofOtherApiVersions(), ofReplicas(), ofLogDirs(), ofHandovers())
+        return Stream.of(ofHealth(), ofOtherApiVersions(), ofReplicas(), ofLogDirs(), ofHandovers(), ofRoles())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -200,6 +202,15 @@ final class TagSamples {
                         ConditionTags.SUCCESSORS,
                         3,
                         1));
+    }
+
+    private static List<Sample<?>> ofRoles() {
+        return List.of(new Sample<>(
+                "SUSPECTED_BROKERS",
+                LeaderAndIsrRequestData::new,
+                request -> SuspectedBrokersTag.addTo(request, Set.of(3, 1)),
+                SuspectedBrokersTag::in,
+                Set.of(1, 3)));
     }
 
     private static List<Sample<?>> ofLogDirs() {

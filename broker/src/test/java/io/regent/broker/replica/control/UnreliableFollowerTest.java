@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Broker 1 leads, and its follower 3 is cut off from it or hangs repeatedly. */
 class UnreliableFollowerTest {
-    private static final UnreliablePeers CUT_OFF = new UnreliablePeers(Set.of(3), Set.of());
-    private static final UnreliablePeers FLAPPING = new UnreliablePeers(Set.of(), Set.of(3));
+    private static final UnreliablePeers CUT_OFF = new UnreliablePeers(Set.of(3), Set.of(), Set.of(), Set.of(1, 2, 3));
+    private static final UnreliablePeers FLAPPING = new UnreliablePeers(Set.of(), Set.of(3), Set.of(), Set.of(1, 2, 3));
 
     private TestBroker broker;
 
@@ -54,7 +54,7 @@ class UnreliableFollowerTest {
     }
 
     @Test
-    void aFollowerThatIsCutOffLeavesAndTheWaitingWriteSucceeds() {
+    void aFollowerThatIsCutOffLeavesAndTheWaitingWriteSucceedsAfterAFlush() {
         broker.topicConfig.put("min.insync.replicas", "2");
         leadAll();
         var written = produce(broker, -1, "a");
@@ -64,7 +64,10 @@ class UnreliableFollowerTest {
 
         assertThat(written).isNotDone();
         assertThat(broker.controller.proposedIsr()).containsExactly(1, 2);
+        observe(new UnreliablePeers(Set.of(), Set.of(), Set.of(), Set.of(1, 2, 3)));
         broker.controller.agree();
+        assertThat(written).isNotDone();
+        broker.finishFlushes();
         assertThat(written).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
     }
 
@@ -84,6 +87,7 @@ class UnreliableFollowerTest {
         }
         assertThat(broker.controller.proposedIsr()).containsExactly(1, 2);
         broker.controller.agree();
+        broker.finishFlushes();
         passRounds(1, 2);
 
         assertThat(written).isCompletedWithValueMatching(response -> response.error == Errors.NONE);
@@ -145,12 +149,14 @@ class UnreliableFollowerTest {
     }
 
     @Test
-    void aFlappingFollowerDelaysNoWriteAndJoinsAfterItsWait() {
+    void aFlappingFollowerDelaysAWriteOnlyByAFlushAndJoinsAfterItsWait() {
         observe(FLAPPING);
         broker.lead(5, 1, 2);
         follow(broker, 3, 0);
         var written = produce(broker, -1, "a");
         follow(broker, 2, 1);
+        assertThat(written).isNotDone();
+        broker.finishFlushes();
         assertThat(written).isCompleted();
         follow(broker, 3, 1);
         assertThat(broker.controller.waiting()).isZero();

@@ -71,7 +71,7 @@ class WriteObstaclesTest {
     void aMemberBehindACutIsAnObstacleWhileItLacksRecords() {
         lead(1, 2);
         append(broker, "a");
-        broker.unreliablePeers = new UnreliablePeers(Set.of(2), Set.of());
+        broker.unreliablePeers = new UnreliablePeers(Set.of(2), Set.of(), Set.of(), Set.of(1, 2, 3));
         assertThat(obstacles()).singleElement().asString().contains("cut off");
 
         follow(broker, 2, 1);

@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
@@ -71,7 +72,7 @@ final class Replica implements AutoCloseable {
     /** Takes the leader's role, and returns its address. */
     Node lead(int epoch) {
         stopFetching();
-        partition().makeLeader(role(id, epoch), this::log);
+        partition().makeLeader(role(id, epoch), Set.of(), this::log);
         return shared.serve(id, partitions);
     }
 

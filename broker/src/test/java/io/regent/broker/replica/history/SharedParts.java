@@ -10,6 +10,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestServer;
 import io.regent.broker.network.TestServer;
+import io.regent.broker.replica.CommitFlushes;
 import io.regent.broker.replica.DelayedOperations;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -72,6 +73,7 @@ final class SharedParts implements AutoCloseable {
                 (partition, leaderEpoch, isr) -> true,
                 (partition, leaderEpoch, isr) -> false,
                 () -> UnreliablePeers.NONE,
+                new CommitFlushes(),
                 operations,
                 metrics,
                 traffic,

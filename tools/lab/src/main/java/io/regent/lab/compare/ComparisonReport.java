@@ -76,7 +76,8 @@ final class ComparisonReport {
             notes.add("The wait after a hang is that of a client that switches to the new leaders immediately.");
         }
         if (comparison.scenarios().contains(Scenario.POWER_CUT)) {
-            notes.add("The drill power-cut is a kill too, whose connections close.");
+            notes.add(
+                    "The drill power-cut is a kill too, whose connections close. The broker then starts as after a reboot.");
         }
         if (comparison.systems().size() > 1) {
             notes.add("The numbers of records do not measure throughput. A system that recovers sooner has a shorter"

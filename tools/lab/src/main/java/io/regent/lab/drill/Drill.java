@@ -5,6 +5,7 @@ import io.regent.admin.common.Units;
 import io.regent.admin.connect.ActiveController;
 import io.regent.lab.drill.fault.FailureRules;
 import io.regent.lab.drill.fault.LostSite;
+import io.regent.lab.drill.fault.PowerCut;
 import io.regent.lab.drill.fault.TwoKills;
 import io.regent.lab.drill.fault.Victim;
 import io.regent.lab.drill.load.Acks;
@@ -219,6 +220,9 @@ public final class Drill {
                 ? Optional.of(prepare(context, fault, step.victim().siteIn(number)))
                 : Optional.empty();
         awaitProducer(context.ledger());
+        if (step.fault() instanceof PowerCut) {
+            context.cluster().nodes().assumeFlushed();
+        }
         applications.runWithoutFault(step.pauseMs());
         BrokerView before = awaitHealth(context);
         ActiveController controller =

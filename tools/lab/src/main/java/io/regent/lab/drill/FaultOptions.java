@@ -41,7 +41,7 @@ final class FaultOptions {
                     + " (expire the controller's session), zookeeper (kill ZooKeeper servers), slow-zookeeper (kill"
                     + " while each disk sync of ZooKeeper takes 2 s), restart (rolling"
                     + " restart), reassign (kill during a reassignment), disk (fill a log directory), stall (block all writes to a broker's disk), power (kill,"
-                    + " discard unflushed data, restart immediately), drain (drain a broker, and kill the controller twice meanwhile),"
+                    + " discard unflushed data, restart immediately as after a reboot), drain (drain a broker, and kill the controller twice meanwhile),"
                     + " host (lose a broker with its ZooKeeper server) or zone (lose one of three racks)"
                     + " (default: kill).")
     private String fault;

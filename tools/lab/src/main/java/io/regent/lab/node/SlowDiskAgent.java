@@ -2,8 +2,10 @@ package io.regent.lab.node;
 
 import java.io.File;
 import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
 import java.nio.charset.StandardCharsets;
@@ -29,9 +31,15 @@ public final class SlowDiskAgent {
 
     static final String RULES = "rules";
 
+    /** Has a line for each completed sync or truncation of a segment: the operation, the size and the path. */
+    static final String SIZES = "sizes";
+
+    private static final ThreadLocal<Long> BYTES_BEFORE_SYNC = new ThreadLocal<>();
+
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static volatile File rulesFile;
+    private static volatile File sizesFile;
     private static volatile Parsed parsed = new Parsed("", List.of());
 
     private record Parsed(String text, List<Rule> rules) {}
@@ -64,6 +72,7 @@ public final class SlowDiskAgent {
     /** @param directory holds the rules and the changed classes */
     public static void premain(String directory, Instrumentation instrumentation) throws Exception {
         rulesFile = new File(directory, RULES);
+        sizesFile = new File(directory, SIZES);
         // The JDK's module must be able to read this class.
         instrumentation.redefineModule(
                 File.class.getModule(),
@@ -117,6 +126,24 @@ public final class SlowDiskAgent {
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
+        }
+        if (operation.equals("SYNC")) {
+            BYTES_BEFORE_SYNC.set(new File(file).length());
+        }
+    }
+
+    /** The changed classes call this after a sync or a truncation. A sync covers only what was written before it. */
+    public static void after(String path, String operation) {
+        if (path == null || !path.endsWith(".log")) {
+            return;
+        }
+        File file = new File(path).getAbsoluteFile();
+        long bytes = operation.equals("SYNC") ? BYTES_BEFORE_SYNC.get() : file.length();
+        // One write appends the whole line, so the lines of several threads and nodes do not mix.
+        try (OutputStream out = new FileOutputStream(sizesFile, true)) {
+            out.write((operation + "\t" + bytes + "\t" + file + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException deleted) {
+            // The cluster's directory is being removed.
         }
     }
 

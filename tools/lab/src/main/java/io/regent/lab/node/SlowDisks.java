@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,8 +25,8 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Delays or stalls the access to files in the JVMs of nodes: brokers of Regent or Kafka, and ZooKeeper servers. It
- * needs no privileges.
+ * Delays or stalls the access to files in the JVMs of nodes: brokers of Regent or Kafka, and ZooKeeper servers. It also
+ * notes how far they have flushed each segment. It needs no privileges.
  *
  * <p>A Java agent changes the JDK's classes for files, so that a thread waits below all locks of the node, as it would
  * in the kernel. The nodes share one file of rules, each of which names a directory. A change takes effect at once, or
@@ -124,6 +125,28 @@ public final class SlowDisks {
         publish();
     }
 
+    /** Returns how many bytes of each segment a node has flushed, by the absolute path under which it was opened. */
+    public Map<Path, Long> flushedBytes() {
+        Path sizes = home.resolve(SlowDiskAgent.SIZES);
+        Map<Path, Long> flushed = new HashMap<>();
+        try {
+            String text = Files.exists(sizes) ? Files.readString(sizes) : "";
+            // A running node may be writing the last line.
+            text.substring(0, text.lastIndexOf('\n') + 1).lines().forEach(line -> {
+                String[] fields = line.split("\t", 3);
+                long bytes = Long.parseLong(fields[1]);
+                if (Operation.valueOf(fields[0]) == Operation.SYNC) {
+                    flushed.merge(Path.of(fields[2]), bytes, Math::max);
+                } else {
+                    flushed.computeIfPresent(Path.of(fields[2]), (file, before) -> Math.min(before, bytes));
+                }
+            });
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read " + sizes + ": " + e.getMessage(), e);
+        }
+        return flushed;
+    }
+
     private void publish() {
         try {
             List<String> lines = rules.stream().map(Rule::line).toList();
@@ -153,7 +176,7 @@ public final class SlowDisks {
         }
     }
 
-    /** Makes each public method of an operation call {@link SlowDiskAgent#before} first. */
+    /** Makes each public method of an operation call {@link SlowDiskAgent#before} and {@link SlowDiskAgent#after}. */
     private static byte[] withDelays(byte[] classFile) {
         ClassReader reader = new ClassReader(classFile);
         ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
@@ -185,13 +208,26 @@ public final class SlowDisks {
         @Override
         public void visitCode() {
             super.visitCode();
+            callAgent("before");
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            boolean returns = opcode == Opcodes.RETURN || opcode == Opcodes.ARETURN;
+            if (returns && (operation == Operation.SYNC || operation == Operation.TRUNCATE)) {
+                callAgent("after");
+            }
+            super.visitInsn(opcode);
+        }
+
+        private void callAgent(String method) {
             visitVarInsn(Opcodes.ALOAD, 0);
             visitFieldInsn(Opcodes.GETFIELD, owner, "path", "Ljava/lang/String;");
             visitLdcInsn(operation.name());
             visitMethodInsn(
                     Opcodes.INVOKESTATIC,
                     Type.getInternalName(SlowDiskAgent.class),
-                    "before",
+                    method,
                     "(Ljava/lang/String;Ljava/lang/String;)V",
                     false);
         }

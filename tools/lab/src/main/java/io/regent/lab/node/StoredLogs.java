@@ -9,6 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,26 +44,63 @@ public record StoredLogs(Path directory) {
     private static final Pattern PARTITION = Pattern.compile("(?!__cluster_metadata-).+-\\d+");
 
     /**
-     * Leaves the logs as a power cut can: each loses the second half of the bytes after its recovery point, usually
-     * within a batch. Only the active segment is truncated, as a broker flushes a segment when it rolls, which the
-     * checkpoint shows only later. Indexes and checkpoints stay, and may point beyond the end.
+     * Leaves the logs as a power cut can: each loses the second half of its unflushed bytes, usually within a batch.
+     * Only the active segment is truncated, as a broker flushes a segment when it rolls, which the checkpoint shows
+     * only later. Indexes and checkpoints stay, and may point beyond the end.
      *
+     * @param flushedBytes as {@link SlowDisks#flushedBytes}. The records below a recovery point count as flushed too
      * @return the number of bytes that were removed
      */
-    public long cutUnflushedTails() {
+    public long cutUnflushedTails(Map<Path, Long> flushedBytes) {
         try {
             Map<String, Long> recoveryPoints = recoveryPoints();
             long bytes = 0;
-            for (Path log : entries(directory)) {
-                String name = log.getFileName().toString();
-                List<Path> segments = PARTITION.matcher(name).matches() ? segments(log) : List.of();
-                if (!segments.isEmpty()) {
-                    bytes += cut(segments.getLast(), recoveryPoints.getOrDefault(name, 0L));
-                }
+            for (Path active : activeSegments()) {
+                long recoveryPoint = recoveryPoints.getOrDefault(
+                        active.getParent().getFileName().toString(), 0L);
+                bytes += cut(active, recoveryPoint, flushedBytes.getOrDefault(active, 0L));
             }
             return bytes;
         } catch (IOException e) {
             throw new CommandFailure("cannot truncate the logs in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the size of each log's active segment, by its absolute path. The broker may be running. */
+    public Map<Path, Long> activeSegmentBytes() {
+        try {
+            Map<Path, Long> sizes = new HashMap<>();
+            activeSegments().forEach(active -> sizes.put(active, active.toFile().length()));
+            return sizes;
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read the logs in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    private List<Path> activeSegments() throws IOException {
+        List<Path> active = new ArrayList<>();
+        for (Path log : entries(directory)) {
+            List<Path> segments =
+                    PARTITION.matcher(log.getFileName().toString()).matches() ? segments(log) : List.of();
+            if (!segments.isEmpty()) {
+                active.add(segments.getLast().toAbsolutePath());
+            }
+        }
+        return active;
+    }
+
+    /**
+     * Makes the next start look like one after a reboot. Regent's storage id depends on the kernel's boot id, which
+     * cannot be changed, and on the modification time of {@code meta.properties}.
+     */
+    public void imitateReboot() {
+        Path identity = directory.resolve("meta.properties");
+        try {
+            // Some file systems store only whole seconds.
+            Instant later = Files.getLastModifiedTime(identity).toInstant().plusSeconds(1);
+            Files.setLastModifiedTime(identity, FileTime.from(later));
+        } catch (IOException e) {
+            throw new CommandFailure("cannot change the time of " + identity + ": " + e.getMessage(), e);
         }
     }
 
@@ -128,7 +168,7 @@ public record StoredLogs(Path directory) {
         }
     }
 
-    private static long cut(Path segment, long recoveryPoint) throws IOException {
+    private static long cut(Path segment, long recoveryPoint, long flushedBytes) throws IOException {
         long[] flushed = {0};
         long[] written = {0};
         readBatches(segment, batch -> {
@@ -137,7 +177,7 @@ public record StoredLogs(Path directory) {
                 flushed[0] = written[0];
             }
         });
-        long lost = (written[0] - flushed[0]) / 2;
+        long lost = Math.max(0, written[0] - Math.max(flushed[0], flushedBytes)) / 2;
         if (lost > 0) {
             try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
                 file.truncate(written[0] - lost);

@@ -1,5 +1,7 @@
 package io.regent.lab.node;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,9 +11,12 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -49,6 +54,26 @@ class SlowDisksTest {
         }
     }
 
+    /** Leaves three segments of five bytes. */
+    static final class Flusher {
+        private Flusher() {}
+
+        public static void main(String[] arguments) throws IOException {
+            for (String name : List.of("unflushed.log", "flushed.log", "truncated.log")) {
+                try (FileChannel file = FileChannel.open(Path.of(arguments[0], name), CREATE, WRITE)) {
+                    file.write(ByteBuffer.allocate(3));
+                    if (!name.equals("unflushed.log")) {
+                        file.force(true);
+                    }
+                    if (name.equals("truncated.log")) {
+                        file.truncate(1);
+                    }
+                    file.write(ByteBuffer.allocate(5 - (int) file.size()));
+                }
+            }
+        }
+    }
+
     @AfterEach
     void endTheWriter() {
         writer.destroyForcibly();
@@ -62,16 +87,7 @@ class SlowDisksTest {
         disks.delay(data, Pattern.compile("^stream$"), Set.of(Operation.WRITE), SlowDisks.STALL_MS);
         disks.delay(directory, Pattern.compile("^data/channel$"), Set.of(Operation.WRITE), 1_000);
         disks.delay(directory, Set.of(Operation.SYNC), SlowDisks.STALL_MS);
-        writer = new ProcessBuilder(
-                        RegentJvm.currentJava(),
-                        disks.jvmOption(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Writer.class.getName(),
-                        directory.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("output").toFile())
-                .start();
+        start(disks, Writer.class);
 
         staysBetween("started", "stream");
         disks.restore(data);
@@ -81,6 +97,29 @@ class SlowDisksTest {
 
         assertThat(writer.waitFor(30, TimeUnit.SECONDS)).isTrue();
         assertThat(directory.resolve("sync")).exists();
+    }
+
+    @Test
+    void onlyBytesThatWereWrittenBeforeASyncAndNotTruncatedSinceCountAsFlushed() throws Exception {
+        SlowDisks disks = new SlowDisks(directory);
+        start(disks, Flusher.class);
+
+        assertThat(writer.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(disks.flushedBytes())
+                .isEqualTo(Map.of(directory.resolve("flushed.log"), 3L, directory.resolve("truncated.log"), 1L));
+    }
+
+    private void start(SlowDisks disks, Class<?> main) throws IOException {
+        writer = new ProcessBuilder(
+                        RegentJvm.currentJava(),
+                        disks.jvmOption(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        main.getName(),
+                        directory.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("output").toFile())
+                .start();
     }
 
     private void staysBetween(String done, String next) throws InterruptedException {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -31,8 +32,18 @@ class StoredLogsTest {
         Files.writeString(
                 directory.resolve("recovery-point-offset-checkpoint"), "0\n1\na-topic 1 " + recoveryPoint + "\n");
 
-        assertThat(new StoredLogs(directory).cutUnflushedTails() > 0).isEqualTo(kept < 10);
+        assertThat(new StoredLogs(directory).cutUnflushedTails(Map.of()) > 0).isEqualTo(kept < 10);
         assertThat(values(PARTITION)).hasSize(kept).isSorted().startsWith(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 8", "10, 10", "12, 10"})
+    void whatWasFlushedBeyondTheRecoveryPointStays(int flushedBatches, int kept) throws IOException {
+        Path segment = segment(PARTITION, 0, 10);
+
+        new StoredLogs(directory).cutUnflushedTails(Map.of(segment, Files.size(segment) / 10 * flushedBatches));
+
+        assertThat(values(PARTITION)).hasSize(kept);
     }
 
     @Test
@@ -42,7 +53,7 @@ class StoredLogsTest {
         segment(PARTITION, 0, 4);
         segment(PARTITION, 4, 6);
 
-        new StoredLogs(directory).cutUnflushedTails();
+        new StoredLogs(directory).cutUnflushedTails(Map.of());
 
         assertThat(values(PARTITION)).containsExactly(0, 1, 2, 3, 4);
         assertThat(values(metadata)).hasSize(4);
@@ -52,7 +63,7 @@ class StoredLogsTest {
     void theZerosOfAPreallocatedSegmentAreNoData() throws IOException {
         Files.write(segment(PARTITION, 0, 4), new byte[4_096], StandardOpenOption.APPEND);
 
-        new StoredLogs(directory).cutUnflushedTails();
+        new StoredLogs(directory).cutUnflushedTails(Map.of());
 
         assertThat(values(PARTITION)).containsExactly(0, 1);
     }

@@ -21,7 +21,7 @@ public enum Need {
     LINKS,
     /** Log directories that can be filled. */
     SMALL_DISK,
-    /** Nodes whose access to files can be delayed. */
+    /** Nodes whose access to files can be delayed, and whose flushes are noted. */
     SLOW_DISKS,
     /** A controller that executes plans: Regent's. */
     PLANS,

@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Machines lose power and restart immediately: brokers are killed, lose unflushed tails of their logs, and start again.
+ * Machines lose power and restart immediately: brokers are killed, lose unflushed tails of their logs, and start again
+ * as after a reboot.
  *
  * @param victims how many brokers fail: others by descending id, and last the round's victim
  * @param staggerMs the time between two of their deaths
@@ -21,7 +22,7 @@ public record PowerCut(int victims, int staggerMs, int damaged) implements Fault
 
     @Override
     public Set<Need> needs() {
-        return Set.of(Need.VICTIM, Need.OWN_CLUSTER);
+        return Set.of(Need.VICTIM, Need.OWN_CLUSTER, Need.SLOW_DISKS);
     }
 
     @Override
@@ -61,6 +62,7 @@ public record PowerCut(int victims, int staggerMs, int damaged) implements Fault
                 scene.mark(Stage.TAILS_LOST, broker, scene.cluster().nodes().cutUnflushedTails(broker));
             }
         });
+        failing.forEach(scene.cluster().nodes()::imitateReboot);
         failing.forEach(scene::startSupervised);
     }
 

@@ -15,7 +15,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -46,6 +48,7 @@ final class LocalNodes implements OwnNodes {
     private final CleanUp cleanUp;
     private final LocalEnsemble ensemble;
     private final List<NodeName> killedServers = new ArrayList<>();
+    private final Map<Path, Long> assumedFlushed = new HashMap<>();
 
     /**
      * @param network the cluster's connections, if they can be cut
@@ -200,10 +203,25 @@ final class LocalNodes implements OwnNodes {
     }
 
     @Override
+    public void assumeFlushed() {
+        cluster.brokers().stream()
+                .flatMap(broker -> cluster.files().logDirs(broker).stream())
+                .forEach(logDir -> assumedFlushed.putAll(new StoredLogs(logDir).activeSegmentBytes()));
+    }
+
+    @Override
     public String cutUnflushedTails(BrokerAddress broker) {
-        long bytes =
-                logsOf(broker).stream().mapToLong(StoredLogs::cutUnflushedTails).sum();
+        List<StoredLogs> stopped = logsOf(broker);
+        Map<Path, Long> flushed = slowDisks.map(SlowDisks::flushedBytes).orElse(assumedFlushed);
+        long bytes = stopped.stream()
+                .mapToLong(logs -> logs.cutUnflushedTails(flushed))
+                .sum();
         return "broker " + broker.id() + ", " + bytes + " unflushed bytes of its logs";
+    }
+
+    @Override
+    public void imitateReboot(BrokerAddress broker) {
+        logsOf(broker).forEach(StoredLogs::imitateReboot);
     }
 
     @Override

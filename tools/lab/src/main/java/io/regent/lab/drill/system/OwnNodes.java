@@ -59,8 +59,17 @@ public interface OwnNodes {
     /** Whether a broker's process exists. */
     boolean runs(BrokerAddress broker);
 
+    /**
+     * Counts all that the brokers have written so far as flushed, unless their flushes are noted. Leaders flush while a
+     * follower is suspected, and a later power cut must not discard those records.
+     */
+    void assumeFlushed();
+
     /** Waits for a killed broker to exit, and truncates unflushed data from its logs as a power cut can. */
     String cutUnflushedTails(BrokerAddress broker);
+
+    /** Waits for a killed broker to exit, and makes its next start look like one after a reboot. */
+    void imitateReboot(BrokerAddress broker);
 
     /** Waits for a killed broker to exit, and passes on the values in its log of a partition, if it has one. */
     void readValues(BrokerAddress broker, TopicPartition partition, Consumer<byte[]> values);

@@ -121,6 +121,16 @@ class FaultsTest {
         }
 
         @Override
+        public void assumeFlushed() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void imitateReboot(BrokerAddress broker) {
+            events.add("reboot " + broker.id());
+        }
+
+        @Override
         public void readValues(BrokerAddress broker, TopicPartition partition, Consumer<byte[]> values) {
             throw new UnsupportedOperationException();
         }
@@ -345,9 +355,9 @@ class FaultsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, 0, 1, kill 2; damage 2; supervise 2; await 2",
-        "2, 0, 2, kill 3; kill 2; damage 3; damage 2; supervise 3; supervise 2; await 3; await 2",
-        "2, 500, 1, kill 3; sleep 500; kill 2; damage 2; supervise 3; supervise 2; await 3; await 2",
+        "1, 0, 1, kill 2; damage 2; reboot 2; supervise 2; await 2",
+        "2, 0, 2, kill 3; kill 2; damage 3; damage 2; reboot 3; reboot 2; supervise 3; supervise 2; await 3; await 2",
+        "2, 500, 1, kill 3; sleep 500; kill 2; damage 2; reboot 3; reboot 2; supervise 3; supervise 2; await 3; await 2",
     })
     void aPowerCutHitsTheVictimLastAndStartsAllBrokersAtOnce(int victims, int staggerMs, int damaged, String events) {
         Fault fault = new PowerCut(victims, staggerMs, damaged);

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.admin.connect.ZooKeeperView;
+import io.regent.it.fixtures.Certificates;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.Settings;
+import io.regent.lab.node.SlowDisks;
 import io.regent.local.cluster.NodeName;
+import io.regent.local.node.RegentLauncher;
 import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -29,6 +32,7 @@ import org.apache.kafka.common.record.SimpleRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A Regent broker fails while another is suspected. Apache Kafka keeps all records in these sequences too. */
 @Tag("thorough")
@@ -85,6 +89,72 @@ class OverlappingFailuresIT {
     }
 
     @Test
+    void whatIsAcknowledgedWhileAFollowerHangsSurvivesAPowerCutOfTheOthers(@TempDir Path directory) throws Exception {
+        SlowDisks disks = new SlowDisks(directory);
+        startSecuredWithTwoLogDirs(disks, new Certificates(directory));
+        List<Integer> replicas = List.of(leader, controller, follower);
+        List<NumberedTopic> topics = List.of(
+                new NumberedTopic(cluster, replicas, Map.of()), new NumberedTopic(cluster, replicas, TWO_IN_SYNC));
+        for (NumberedTopic topic : topics) {
+            topic.write(100);
+        }
+
+        cluster.signal(follower, Signal.STOP);
+        for (NumberedTopic topic : topics) {
+            topic.awaitIsrSize(2);
+            topic.write(900);
+        }
+        List<Integer> victims = List.of(controller, leader);
+        victims.forEach(cluster::kill);
+        Map<Path, Long> flushed = disks.flushedBytes();
+        for (NumberedTopic topic : topics) {
+            // Followers do not flush, so only the leader can have kept the records.
+            Path copy = topic.segment(controller, 0);
+            truncate(copy, flushed.getOrDefault(copy, 0L));
+            Path original = topic.segment(leader, 0);
+            try (FileChannel file = FileChannel.open(original, StandardOpenOption.WRITE)) {
+                file.truncate(flushed.getOrDefault(original, 0L));
+            }
+        }
+        victims.forEach(cluster::imitateReboot);
+        cluster.signal(follower, Signal.CONT);
+        cluster.startSupervised(controller, leader);
+
+        for (NumberedTopic topic : topics) {
+            topic.assertHealsWithoutLoss();
+        }
+    }
+
+    /** Starts brokers with TLS and an authorizer. Only the follower's session outlasts a pause. */
+    private void startSecuredWithTwoLogDirs(SlowDisks disks, Certificates certificates) throws IOException {
+        Map<String, String> identity = certificates.identity("kafka");
+        Map<String, String> security = Map.of(
+                "security.inter.broker.protocol", "SSL",
+                "ssl.client.auth", "required",
+                "ssl.principal.mapping.rules", Certificates.USER_IS_COMMON_NAME,
+                "authorizer.class.name", "kafka.security.authorizer.AclAuthorizer",
+                "super.users", "User:kafka");
+        cluster = ItCluster.startZooKeeperFor(
+                3,
+                Settings.merged(SETTINGS, identity, security, Map.of(SESSION, "40000")),
+                disks.addTo(new RegentLauncher()));
+        cluster.connectWith(Settings.merged(identity, Map.of("security.protocol", "SSL")));
+        for (int broker = 1; broker <= 3; broker++) {
+            Path disk = cluster.local().files().logDir(NodeName.broker(broker), 1);
+            cluster.configure(
+                    broker,
+                    "listeners=SSL://127.0.0.1:" + cluster.portOf(broker),
+                    "log.dirs=" + disk + "," + disk.resolveSibling("second"));
+        }
+        follower = 3;
+        cluster.configure(follower, "regent.node.roles=broker");
+        cluster.shortenSessions(1, 2);
+        cluster.restore();
+        controller = cluster.controller().brokerId();
+        leader = controller == 1 ? 2 : 1;
+    }
+
+    @Test
     void aWholeLogWinsOverLogsThatHaveLostEverythingSinceRetentionOrDeleteRecords() throws Exception {
         startCluster(Map.of(SESSION, "6000", "log.retention.check.interval.ms", "500"));
         NumberedTopic expired = emptiedByRetention();
@@ -100,6 +170,7 @@ class OverlappingFailuresIT {
             cluster.imitateCrash(broker);
             truncate(expired.segment(broker, DELETED_RECORDS), 0);
             truncate(deleted.segment(broker, 0), flushedBytes);
+            cluster.imitateReboot(broker);
         }
         cluster.signal(follower, Signal.CONT);
         // Only a live replica takes part in the comparison. The follower is one once it has decided as the controller.

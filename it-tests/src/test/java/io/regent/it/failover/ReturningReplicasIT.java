@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
+import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.Signal;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,17 +72,65 @@ class ReturningReplicasIT {
         cluster.imitateCrash(follower);
         // The sessions of two quick deaths end in any order, and as in Kafka the last one stays in the ISR.
         cluster.awaitEndOfSession(follower);
-        Utils.delete(
-                cluster.local().files().logDir(NodeName.broker(follower), 1).toFile());
+        Utils.delete(logDir(follower).toFile());
         cluster.imitateCrash(leader);
         cluster.startSupervised(follower);
 
+        assertNothingIsLostByWaitingFor(leader, topics);
+    }
+
+    @Test
+    void aLastLeaderWithAnEmptyDiskWaitsHoweverLongTheIntactReplicaIsAway() throws Exception {
+        List<NumberedTopic> topics =
+                List.of(written(List.of(leader, follower), TWO_IN_SYNC), written(List.of(leader, follower), Map.of()));
+        cluster.shutDown(follower);
+        topics.forEach(topic -> topic.awaitIsrSize(1));
+        cluster.imitateCrash(leader);
+        Utils.delete(logDir(leader).toFile());
+        cluster.startSupervised(leader);
+
+        assertNothingIsLostByWaitingFor(follower, topics);
+    }
+
+    @Test
+    void replicasThatHaveLostPowerWaitHoweverLongTheLastIntactCopyIsAway() throws Exception {
+        List<NumberedTopic> topics = List.of(
+                written(List.of(leader, follower), Map.of()),
+                written(List.of(leader, controller, follower), TWO_IN_SYNC));
+        cluster.shutDown(follower);
+        List<Integer> victims = List.of(controller, leader);
+        victims.forEach(cluster::imitateCrash);
+        victims.forEach(cluster::cutUnflushedTails);
+        cluster.startSupervised(controller, leader);
+
+        assertNothingIsLostByWaitingFor(follower, topics);
+    }
+
+    @Test
+    void aLastLeaderWhoseFilesAShellHasRemovedAfterACleanStopDoesNotLead() throws Exception {
+        NumberedTopic topic = written(List.of(leader, follower), Map.of());
+        cluster.shutDown(follower);
+        cluster.shutDown(leader);
+        PeerProcess.run(List.of("bash", "-ec", "rm -r \"$0\"/*", logDir(leader).toString()), "")
+                .succeeded();
+        assertThat(logDir(leader).resolve(".kafka_cleanshutdown")).exists();
+        cluster.startSupervised(follower);
+        cluster.startSupervised(leader);
+
+        topic.assertHealsWithoutLoss();
+    }
+
+    private static Path logDir(int broker) {
+        return cluster.local().files().logDir(NodeName.broker(broker), 1);
+    }
+
+    private static void assertNothingIsLostByWaitingFor(int intact, List<NumberedTopic> topics) throws Exception {
         topics.forEach(topic -> cluster.awaitState("no leader", topic.name(), state -> !state.hasLeader()));
         await("no leader beyond the wait for a second replica")
                 .during(RECOVERY_TIMEOUT.multipliedBy(2))
                 .atMost(ItCluster.TIMEOUT)
                 .until(() -> topics.stream().noneMatch(topic -> topic.state().hasLeader()));
-        cluster.startSupervised(leader);
+        cluster.startSupervised(intact);
 
         for (NumberedTopic topic : topics) {
             topic.assertHealsWithoutLoss();

@@ -4,6 +4,7 @@ import static org.apache.kafka.common.internals.Topic.GROUP_METADATA_TOPIC_NAME;
 import static org.apache.kafka.common.internals.Topic.TRANSACTION_STATE_TOPIC_NAME;
 
 import io.regent.lab.node.SlowDisks;
+import io.regent.lab.node.StoredLogs;
 import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.time.Duration;
@@ -129,6 +130,7 @@ public final class Run implements AutoCloseable {
         processes().stop(broker, Signal.KILL);
         cluster.logDirs(broker).forEach(cluster.disks()::restore);
         unflushed.forget(damage, journal);
+        cluster.logDirs(broker).forEach(logDir -> new StoredLogs(logDir).imitateReboot());
     }
 
     private void play(List<Step> round) throws Exception {

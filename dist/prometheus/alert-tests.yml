@@ -350,6 +350,21 @@ tests:
       - {alertname: RegentUnconfirmedHandovers, eval_time: 76m}
       - {alertname: RegentUnconfirmedHandovers, eval_time: 90m}
 
+  # The alert names the awaited broker, and the finding raises no second one.
+  - interval: 1m
+    input_series:
+      - {series: 'regent_broker_awaited{job="kafka",instance="host1",broker="3"}', values: _x20 1x20}
+      - {series: 'regent_broker_awaited{job="kafka",instance="host2"}', values: 0x40}
+      - {series: 'regent_health_findings{job="kafka",instance="host1",code="broker-awaited"}', values: _x20 1x20}
+    alert_rule_test:
+      - {alertname: RegentBrokerAwaited, eval_time: 20m}
+      - {alertname: RegentHealthFindings, eval_time: 30m}
+      - alertname: RegentBrokerAwaited
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {job: kafka, broker: "3", severity: critical}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentbrokerawaited", summary: "Partitions have no leader until broker 3 is back, because another broker has lost its storage and may lack records. Bring it back, or end the wait with regent replicas elect --lost-storage, which may lose records."}
+
   # An unreadable znode has an alert of its own.
   - interval: 1m
     input_series:

@@ -14,7 +14,7 @@ groups:
 
       # Each code is an alert of its own, so that a lasting finding hides no other.
       - alert: RegentHealthFindings
-        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+|(leader|replica)-damaged|znode-unreadable|zookeeper-server-down|writes-lack-(space|time)|leader-(not-ready|fenced)|config-unread|follower-unreachable|replica-offline"} > 0
+        expr: regent_health_findings{code!~"disk-near-reserve|disk-short|heap-high|certificate-.+|(leader|replica)-damaged|broker-awaited|znode-unreadable|zookeeper-server-down|writes-lack-(space|time)|leader-(not-ready|fenced)|config-unread|follower-unreachable|replica-offline"} > 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -75,6 +75,14 @@ groups:
         annotations:
           summary: "Partitions have no leader. Run regent health to see which, and what to do."
           runbook_url: docs/guide/runbook.md#regentleaderlesspartitions
+
+      - alert: RegentBrokerAwaited
+        expr: max by (job, broker) (regent_broker_awaited > 0)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Partitions have no leader until broker {{ $labels.broker }} is back, because another broker has lost its storage and may lack records. Bring it back, or end the wait with regent replicas elect --lost-storage, which may lose records."
+          runbook_url: docs/guide/runbook.md#regentbrokerawaited
 
       - alert: RegentPartitionsBelowMinIsr
         expr: max by (job) (kafka_cluster_cluster_underminisrpartitioncount > 0)

@@ -24,6 +24,8 @@ public enum RegentTag {
     ADMIN_PAGE(20_006, "ApiVersions", Direction.RESPONSE),
     /** For {@code regent-health}: the damaged replicas, with their offsets. */
     HEALTH_DAMAGE(20_007, "ApiVersions", Direction.RESPONSE),
+    /** For {@code regent-health}: the partitions that wait for all replicas, because a broker has lost its storage. */
+    HEALTH_WAITING(20_008, "ApiVersions", Direction.RESPONSE),
     /** For {@code regent-health}: the version of Regent that the node runs. */
     NODE_VERSION(20_099, "ApiVersions", Direction.RESPONSE),
     /** For {@code regent-clock}: the broker's time of day. */

@@ -1,7 +1,9 @@
 package io.regent.broker.assembly;
 
 import io.regent.broker.api.report.HealthReport;
+import io.regent.broker.health.StorageWaits;
 import io.regent.common.HealthFinding;
+import io.regent.metadata.ClusterImage;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -18,10 +20,16 @@ final class HealthFindings {
     private final List<Supplier<List<HealthFinding>>> problems = new CopyOnWriteArrayList<>();
     private final List<Supplier<List<HealthFinding>>> warnings = new CopyOnWriteArrayList<>();
     private volatile Supplier<HealthReport> replicas = () -> HealthReport.NONE;
+    private volatile Supplier<ClusterImage> controllerImage = () -> ClusterImage.EMPTY;
 
     /** Sets the source of the report on this node's replicas, to which all other findings are added. */
     void replicasFrom(Supplier<HealthReport> source) {
         replicas = source;
+    }
+
+    /** Sets the source of the {@link StorageWaits}. */
+    void waitsFrom(Supplier<ClusterImage> source) {
+        controllerImage = source;
     }
 
     /** A problem makes {@code regent health} exit with 1. It changes no probe. */
@@ -37,7 +45,10 @@ final class HealthFindings {
     /** The report of a stalled disk replaces that on the replicas. */
     HealthReport report(int nodeId, boolean isStalled) {
         HealthReport report = isStalled ? HealthReport.ofStall(nodeId) : replicas.get();
-        return report.with(ask(problems), ask(warnings));
+        StorageWaits waits = StorageWaits.in(controllerImage.get());
+        return report.withWaiting(waits.partitions())
+                .with(waits.problems(), List.of())
+                .with(ask(problems), ask(warnings));
     }
 
     private static List<HealthFinding> ask(List<Supplier<List<HealthFinding>>> sources) {

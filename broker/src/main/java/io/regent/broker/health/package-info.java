@@ -1,5 +1,5 @@
 /**
- * This package finds the warnings for {@code regent health} that belong to no other part of a broker: those about the
- * resources of the process, the replicas of internal topics, and slow followers.
+ * This package finds the findings for {@code regent health} that belong to no other part of a broker: those about the
+ * resources of the process, the replicas of internal topics, slow followers, and awaited brokers.
  */
 package io.regent.broker.health;

@@ -203,7 +203,10 @@ class LivePageTest {
         cluster.brokers.warnings.putAll(Map.of(2, "topics are on hold", 3, "the heap of broker 3 is nearly full"));
         browser.open(endpoint.url(), 1400, 900);
 
-        await("#warnings", "Warning: the heap of broker 3 is nearly full. See " + SAMPLE.of("").runbook());
+        await(
+                "#warnings",
+                "Warning: the heap of broker 3 is nearly full. See "
+                        + SAMPLE.of("").runbook());
         await("#findings", "Node 4 lacks a feature. See " + SAMPLE.of("").runbook());
         await("#verdict", "The brokers report 2 warnings.");
         assertThat(browser.text("#verdict")).startsWith("The brokers report 1 problem.");

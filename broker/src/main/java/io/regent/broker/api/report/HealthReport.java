@@ -1,6 +1,7 @@
 package io.regent.broker.api.report;
 
 import io.regent.broker.health.DownServers;
+import io.regent.broker.health.StorageWaits;
 import io.regent.broker.network.Access;
 import io.regent.broker.replica.DamagedReplica;
 import io.regent.common.HealthFinding;
@@ -8,8 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -37,6 +40,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param partitionWarnings warnings that name a partition. A client receives them among the other warnings
  * @param space the replicas whose disk is short of space
  * @param damaged the damaged replicas. A client also receives them among the problems and warnings
+ * @param waiting the partitions of {@link StorageWaits}; empty except on the active controller
  * @param controllerObstacles the codes of what keeps the node from taking over as the controller; absent from Kafka's
  *     brokers
  * @param page the URL of the node's admin endpoint, if it has one and the client may describe the cluster
@@ -49,6 +53,7 @@ public record HealthReport(
         List<PartitionWarning> partitionWarnings,
         ReplicaSpace space,
         List<DamagedReplica> damaged,
+        Set<TopicPartition> waiting,
         Optional<List<String>> controllerObstacles,
         Optional<String> page) {
     /** One of the {@link #controllerObstacles}. The others are codes of {@code regent check}. */
@@ -75,6 +80,7 @@ public record HealthReport(
         warnings = List.copyOf(warnings);
         partitionWarnings = List.copyOf(partitionWarnings);
         damaged = List.copyOf(damaged);
+        waiting = Set.copyOf(waiting);
     }
 
     public HealthReport(boolean stalled, List<HealthFinding> obstacles) {
@@ -86,6 +92,7 @@ public record HealthReport(
                 List.of(),
                 ReplicaSpace.AMPLE,
                 List.of(),
+                Set.of(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -114,6 +121,7 @@ public record HealthReport(
                 partitionWarnings,
                 space,
                 damaged,
+                waiting,
                 controllerObstacles,
                 page);
     }
@@ -131,27 +139,70 @@ public record HealthReport(
                 Stream.concat(partitionWarnings.stream(), more).toList(),
                 space,
                 damaged,
+                waiting,
                 controllerObstacles,
                 page);
     }
 
     public HealthReport withSpace(ReplicaSpace found) {
         return new HealthReport(
-                stalled, obstacles, problems, warnings, partitionWarnings, found, damaged, controllerObstacles, page);
+                stalled,
+                obstacles,
+                problems,
+                warnings,
+                partitionWarnings,
+                found,
+                damaged,
+                waiting,
+                controllerObstacles,
+                page);
     }
 
     public HealthReport withDamaged(List<DamagedReplica> found) {
         return new HealthReport(
-                stalled, obstacles, problems, warnings, partitionWarnings, space, found, controllerObstacles, page);
+                stalled,
+                obstacles,
+                problems,
+                warnings,
+                partitionWarnings,
+                space,
+                found,
+                waiting,
+                controllerObstacles,
+                page);
+    }
+
+    public HealthReport withWaiting(Set<TopicPartition> found) {
+        return new HealthReport(
+                stalled,
+                obstacles,
+                problems,
+                warnings,
+                partitionWarnings,
+                space,
+                damaged,
+                found,
+                controllerObstacles,
+                page);
     }
 
     public HealthReport withControllerObstacles(Optional<List<String>> codes) {
-        return new HealthReport(stalled, obstacles, problems, warnings, partitionWarnings, space, damaged, codes, page);
+        return new HealthReport(
+                stalled, obstacles, problems, warnings, partitionWarnings, space, damaged, waiting, codes, page);
     }
 
     public HealthReport withPage(Optional<String> url) {
         return new HealthReport(
-                stalled, obstacles, problems, warnings, partitionWarnings, space, damaged, controllerObstacles, url);
+                stalled,
+                obstacles,
+                problems,
+                warnings,
+                partitionWarnings,
+                space,
+                damaged,
+                waiting,
+                controllerObstacles,
+                url);
     }
 
     /** Returns all findings. One that is both a problem and a warning appears once. */
@@ -195,6 +246,7 @@ public record HealthReport(
                         partitionWarnings.stream()
                                 .map(warning -> warning.partition().topic()),
                         damaged.stream().map(replica -> replica.partition().topic()),
+                        waiting.stream().map(TopicPartition::topic),
                         space.shortReplicas().stream().map(TopicPartition::topic))
                 .flatMap(names -> names)
                 .distinct()
@@ -226,6 +278,9 @@ public record HealthReport(
                                 .filter(replica ->
                                         describable.test(replica.partition().topic()))
                                 .toList(),
+                        waiting.stream()
+                                .filter(partition -> describable.test(partition.topic()))
+                                .collect(Collectors.toSet()),
                         controllerObstacles,
                         page.filter(url -> describesCluster))
                 .with(damageProblems(describable), damageWarnings(describable));

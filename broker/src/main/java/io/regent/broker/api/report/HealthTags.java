@@ -7,6 +7,7 @@ import static io.regent.metadata.RegentTag.CONTROLLER_OBSTACLES;
 import static io.regent.metadata.RegentTag.HEALTH_DAMAGE;
 import static io.regent.metadata.RegentTag.HEALTH_STALL;
 import static io.regent.metadata.RegentTag.HEALTH_VALUES;
+import static io.regent.metadata.RegentTag.HEALTH_WAITING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.regent.broker.replica.DamagedReplica;
@@ -16,6 +17,7 @@ import io.regent.controller.link.transport.TagLookup;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -56,19 +58,17 @@ final class HealthTags {
             new Field("offsets", STRINGS),
             new Field("blocks_reads", Type.BOOLEAN));
     private static final Schema DAMAGE = new Schema(new Field("replicas", new ArrayOf(DAMAGED)));
+    private static final Schema WAITING = new Schema(new Field("partitions", new ArrayOf(REPLICA)));
 
     private HealthTags() {}
 
     static void write(HealthReport report, ApiVersionsResponseData response) {
-        Object[] replicas = report.space().shortReplicas().stream()
-                .map(id -> new Struct(REPLICA).set("topic", id.topic()).set("partition", id.partition()))
-                .toArray();
         Struct values = new Struct(REPORT)
                 .set("obstacles", encode(report.obstacles()))
                 .set("problems", encode(report.problems()))
                 .set("warnings", encode(report.warnings()))
                 .set("all_short", report.space().allShort())
-                .set("short_replicas", replicas);
+                .set("short_replicas", encodePartitions(report.space().shortReplicas()));
         if (report.stalled()) {
             // The readers of Regent 1.3.0 ignore this field if it is empty.
             String sentences = String.join("\n", HealthFinding.sentences(report.obstacles()));
@@ -86,6 +86,22 @@ final class HealthTags {
         if (!report.damaged().isEmpty()) {
             response.unknownTaggedFields().add(TaggedFields.of(HEALTH_DAMAGE, encodeDamage(report.damaged())));
         }
+        if (!report.waiting().isEmpty()) {
+            Struct waiting = new Struct(WAITING).set("partitions", encodePartitions(report.waiting()));
+            response.unknownTaggedFields().add(TaggedFields.of(HEALTH_WAITING, waiting));
+        }
+    }
+
+    private static Object[] encodePartitions(Set<TopicPartition> partitions) {
+        return partitions.stream()
+                .map(id -> new Struct(REPLICA).set("topic", id.topic()).set("partition", id.partition()))
+                .toArray();
+    }
+
+    private static Set<TopicPartition> decodePartitions(Struct parent, String name) {
+        return structs(parent, name)
+                .map(id -> new TopicPartition(id.getString("topic"), id.getInt("partition")))
+                .collect(Collectors.toSet());
     }
 
     private static Struct encodeDamage(List<DamagedReplica> damaged) {
@@ -118,6 +134,9 @@ final class HealthTags {
     static HealthReport read(ApiVersionsResponseData response) {
         return readFindings(response)
                 .withDamaged(readDamage(response))
+                .withWaiting(TagLookup.find(response, HEALTH_WAITING)
+                        .map(bytes -> decodePartitions(WAITING.read(ByteBuffer.wrap(bytes)), "partitions"))
+                        .orElse(Set.of()))
                 .withPage(TagLookup.find(response, ADMIN_PAGE).map(url -> new String(url, UTF_8)));
     }
 
@@ -128,9 +147,7 @@ final class HealthTags {
         }
         boolean stalled = TagLookup.find(response, HEALTH_STALL).isPresent();
         Struct values = REPORT.read(ByteBuffer.wrap(bytes.get()));
-        var replicas = structs(values, "short_replicas")
-                .map(id -> new TopicPartition(id.getString("topic"), id.getInt("partition")))
-                .collect(Collectors.toSet());
+        var replicas = decodePartitions(values, "short_replicas");
         return new HealthReport(stalled, decode(values, "obstacles"))
                 .with(decode(values, "problems"), decode(values, "warnings"))
                 .withSpace(new ReplicaSpace(values.getBoolean("all_short"), replicas))

@@ -38,6 +38,7 @@ import io.regent.controller.zk.shared.StoredIncidents;
 import io.regent.controller.zk.store.CommitWarmup;
 import io.regent.controller.zk.store.ZkStore;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Finding;
 import java.util.List;
 import java.util.Optional;
@@ -247,6 +248,11 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
     /** As {@link SocketPeerWatch#roundTripMs}. */
     public OptionalLong roundTripMs(int nodeId) {
         return peers.map(watch -> watch.roundTripMs(nodeId)).orElse(OptionalLong.empty());
+    }
+
+    /** As {@link LoopStatus#image}. */
+    public ClusterImage image() {
+        return node.status().image();
     }
 
     /** The brokers that this node suspects. */

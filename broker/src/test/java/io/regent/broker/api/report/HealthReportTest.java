@@ -4,6 +4,7 @@ import static io.regent.common.HealthFinding.sentences;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.regent.broker.FakeAuthorizer;
 import io.regent.broker.budget.Creator;
 import io.regent.broker.budget.RecentCreators;
@@ -137,6 +138,18 @@ class HealthReportTest {
         assertThat(HealthReport.in(response))
                 .isEqualTo(new HealthReport(false, List.of(obstacle.withTopics(List.of("orders"))))
                         .withSpace(new ReplicaSpace(false, Set.of(orders))));
+    }
+
+    @Test
+    void aClientReceivesAllWaitingPartitionsThatItMayDescribeAndNoOthers() {
+        Set<TopicPartition> orders = warnings("orders", 5_000).keySet();
+        ApiVersionsResponseData response = new ApiVersionsResponseData();
+
+        HealthReport.NONE
+                .withWaiting(Sets.union(orders, Set.of(new TopicPartition("secret", 0))))
+                .addTo(response, new Access(Optional.of(new DescribesOrders()), null));
+
+        assertThat(HealthReport.in(response)).isEqualTo(HealthReport.NONE.withWaiting(orders));
     }
 
     private static Map<TopicPartition, HealthFinding> warnings(String topic, int partitions) {

@@ -172,7 +172,8 @@ final class TagSamples {
                         },
                         HEALTH.controllerObstacles()),
                 health("ADMIN_PAGE", HEALTH.withPage(PAGE), 2, HealthReport::page),
-                health("HEALTH_DAMAGE", HEALTH.withDamaged(DAMAGE), 2, HealthReport::damaged));
+                health("HEALTH_DAMAGE", HEALTH.withDamaged(DAMAGE), 2, HealthReport::damaged),
+                health("HEALTH_WAITING", HEALTH.withWaiting(Set.of(PARTITION)), 2, HealthReport::waiting));
     }
 
     private static List<Sample<?>> ofOtherApiVersions() {

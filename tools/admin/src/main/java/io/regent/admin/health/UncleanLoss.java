@@ -12,6 +12,7 @@ import io.regent.admin.groups.GroupReader;
 import io.regent.admin.groups.GroupReport;
 import io.regent.broker.metadata.PartitionMetadata;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,14 @@ public record UncleanLoss(
 
     public UncleanLoss ledBy(int leader) {
         return new UncleanLoss(partition, leader, logEnds, commits);
+    }
+
+    /** Expects the longest log to lead, as it does if it contains the others. A tie favours the ISR. */
+    public UncleanLoss ledByLongest(List<Integer> isr) {
+        return ledBy(logEnds.keySet().stream()
+                .sorted()
+                .max(Comparator.<Integer, Long>comparing(logEnds::get).thenComparing(isr::contains))
+                .orElse(candidate));
     }
 
     /** The first offset that the candidate lacks; empty if it has not responded. */

@@ -5,10 +5,12 @@ import com.google.common.collect.Maps;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
+import io.regent.admin.connect.Contact;
 import io.regent.admin.health.UncleanLoss;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.admin.topics.Selection;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.ExecuteOption;
@@ -26,9 +28,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,7 +49,11 @@ import picocli.CommandLine.Parameters;
         })
 @CommandHelp(
         effect = Effect.PREVIEWS,
-        examples = {"regent replicas elect --execute", "regent replicas elect orders:3 --unclean"})
+        examples = {
+            "regent replicas elect --execute",
+            "regent replicas elect orders:3 --unclean",
+            "regent replicas elect --lost-storage"
+        })
 public final class ElectCommand implements Callable<Integer> {
     private static final String NEW_LEADER = "newLeader";
 
@@ -61,6 +70,13 @@ public final class ElectCommand implements Callable<Integer> {
                     "Give partitions without a leader a live replica as leader. The records that it lacks are lost.")
     private boolean unclean;
 
+    @Option(
+            names = "--lost-storage",
+            description =
+                    "Elect a leader only in the partitions that wait for all replicas because a broker has lost its"
+                            + " storage. The records that only the awaited brokers have are lost.")
+    private boolean lostStorage;
+
     @Mixin
     private ExecuteOption execute;
 
@@ -72,6 +88,9 @@ public final class ElectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (unclean && lostStorage) {
+            throw new CommandFailure("give either --unclean or --lost-storage, which selects fewer partitions");
+        }
         if (unclean && topics.isEmpty()) {
             throw new CommandFailure("an unclean election loses records, so name its partitions, such as orders:0,2");
         }
@@ -79,6 +98,9 @@ public final class ElectCommand implements Callable<Integer> {
             var partitions = topics.isEmpty() ? Selection.all(cluster.topics()) : Selection.resolve(topics, cluster);
             if (partitions.isEmpty()) {
                 options.warn("the cluster has no topic that this user may describe");
+            }
+            if (lostStorage) {
+                return electAfterLostStorage(cluster, partitions);
             }
             return unclean ? electUnclean(cluster, partitions) : electPreferred(cluster, partitions);
         }
@@ -115,9 +137,36 @@ public final class ElectCommand implements Callable<Integer> {
         return partition.leaderId().equals(partition.replicas().stream().findFirst());
     }
 
+    private int electAfterLostStorage(ClusterClient cluster, Map<TopicPartition, PartitionMetadata> partitions) {
+        var waiting = Maps.filterKeys(partitions, waitingPartitions(cluster)::contains);
+        if (waiting.isEmpty()) {
+            String subject = topics.isEmpty() ? "No partition that this user may describe" : "None of these partitions";
+            return new PartitionChanges().print(options, subject + " waits because of lost storage.", List.of());
+        }
+        return electUnclean(cluster, waiting);
+    }
+
+    /** Asks the active controller. Kafka's controller reports no partition, and lets none wait. */
+    private static Set<TopicPartition> waitingPartitions(ClusterClient cluster) {
+        Node controller = cluster.metadata(List.of()).controller();
+        if (controller == null) {
+            throw new CommandFailure("there is no active controller; run regent health");
+        }
+        var response = (ApiVersionsResponse) cluster.send(Contact.addressOf(controller), HealthReport.request());
+        HealthReport report = HealthReport.in(response.data());
+        if (report.stalled()) {
+            throw new CommandFailure("the disk of controller " + controller.id() + " has stalled; run regent health");
+        }
+        return report.waiting();
+    }
+
     private int electUnclean(ClusterClient cluster, Map<TopicPartition, PartitionMetadata> partitions) {
         Map<TopicPartition, UncleanLoss> losses =
                 new LinkedHashMap<>(UncleanLoss.read(cluster, partitions, options::warn));
+        if (lostStorage) {
+            losses.replaceAll(
+                    (name, loss) -> loss.ledByLongest(partitions.get(name).isr()));
+        }
         PartitionChanges changes = new PartitionChanges();
         partitions.forEach((name, partition) -> {
             Optional<UncleanLoss> loss = Optional.ofNullable(losses.get(name));
@@ -134,15 +183,14 @@ public final class ElectCommand implements Callable<Integer> {
         });
         if (execute.isGiven()) {
             // The report names the final loss, but there is none if the command fails or is interrupted.
-            losses.values().forEach(loss -> options.warn(loss.sentence()));
+            sentences(losses).forEach(options::warn);
             Map<TopicPartition, Integer> leaders =
                     elect(cluster, ElectionType.UNCLEAN, changes, PartitionMetadata::hasLeader);
             losses.replaceAll((partition, loss) -> loss.ledBy(leaders.getOrDefault(partition, loss.candidate())));
             losses.forEach((partition, loss) ->
                     facts(Optional.of(loss)).forEach((field, value) -> changes.set(partition, field, value)));
         }
-        List<String> warnings = new ArrayList<>(
-                losses.values().stream().map(UncleanLoss::sentence).toList());
+        List<String> warnings = new ArrayList<>(sentences(losses));
         List<Integer> missed = changes.planned().stream()
                 .flatMap(name -> partitions.get(name).offlineReplicas().stream()
                         .filter(id -> !losses.get(name).logEnds().containsKey(id)))
@@ -152,7 +200,23 @@ public final class ElectCommand implements Callable<Integer> {
         if (!missed.isEmpty()) {
             warnings.add("To keep these records, bring back " + Output.brokers(missed) + " instead.");
         }
-        return changes.print(options, "Unclean election in the partitions without a leader:", warnings);
+        String subject = lostStorage ? "that wait because of lost storage:" : "without a leader:";
+        return changes.print(options, "Unclean election in the partitions " + subject, warnings);
+    }
+
+    /** Describes the losses. Thousands of partitions may wait, so those without a known loss share one sentence. */
+    private List<String> sentences(Map<TopicPartition, UncleanLoss> losses) {
+        List<String> sentences = losses.values().stream()
+                .filter(loss -> !lostStorage
+                        || loss.lostFrom().isEmpty()
+                        || loss.lostAtLeast().isPresent())
+                .map(UncleanLoss::sentence)
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (sentences.size() < losses.size()) {
+            sentences.add("Each partition loses the records beyond the end of its new leader's log, even acknowledged"
+                    + " ones. Only the awaited brokers know whether there are any.");
+        }
+        return sentences;
     }
 
     private static Document facts(Optional<UncleanLoss> loss) {

@@ -5,6 +5,7 @@ import io.regent.admin.reading.ClusterReadings;
 import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.broker.cluster.insight.OperationsState;
+import io.regent.broker.health.StorageWaits;
 import io.regent.broker.replica.DamagedReplica;
 import io.regent.metadata.BrokerMarks;
 import io.regent.view.metrics.Exposition.MetricType;
@@ -48,6 +49,7 @@ public final class BrokerMetricsText {
         HealthReport report = broker.health().get();
         addFindings(all, report);
         addDamage(all, report.damaged());
+        addAwaited(all, StorageWaits.awaitedBrokers(report.problems()));
         BrokerMarks marks =
                 broker.lastOperations().get().map(OperationsState::marks).orElse(BrokerMarks.NONE);
         overview.get().ifPresent(now -> addBrokers(all, now, marks));
@@ -99,6 +101,18 @@ public final class BrokerMetricsText {
                 "Damaged ranges of offsets on this broker",
                 Exposition.labels(new TreeMap<>(Map.of("broker", broker, "range", range, "level", level))),
                 value);
+    }
+
+    /** A node that awaits no broker has one series of 0, so that the metric always exists. */
+    static void addAwaited(Exposition all, List<String> brokers) {
+        for (String id : brokers.isEmpty() ? List.of("") : brokers) {
+            all.add(
+                    "regent_broker_awaited",
+                    MetricType.GAUGE,
+                    "Whether partitions wait for a broker because another one has lost its storage",
+                    Exposition.labels(Map.of("broker", id)),
+                    brokers.isEmpty() ? 0 : 1);
+        }
     }
 
     private static void addFindings(Exposition all, HealthReport report) {

@@ -41,7 +41,7 @@ public record PartitionContext(
 
     /** Decides whether another broker may take over a partition from a leader that counts as dead. */
     public interface Takeover {
-        boolean isPossible(PartitionId partition, int leaderEpoch, Set<Integer> maximalIsr);
+        boolean isPossible(PartitionId partition, int leaderEpoch, Set<Integer> maximalIsr, int minIsr);
     }
 
     public int brokerId() {

@@ -3,8 +3,6 @@ package io.regent.controller.sim;
 import com.google.common.collect.Sets;
 import io.regent.controller.sim.check.MetadataViews;
 import io.regent.controller.sim.runtime.SimClock;
-import io.regent.controller.sim.zookeeper.SimTree;
-import io.regent.controller.sim.zookeeper.SimZooKeeper;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionState;
@@ -52,9 +50,6 @@ final class LastingCut {
     /** When each partition was last allowed to take no writes. */
     private final Map<PartitionId, Long> excusedMs = new HashMap<>();
 
-    /** The node that has elected the present leader of each partition, if that happened during the cut. */
-    private final Map<PartitionId, SimNode> electors = new HashMap<>();
-
     LastingCut(SimWorld world) {
         this.world = world;
         this.clock = world.clock();
@@ -66,7 +61,6 @@ final class LastingCut {
         createTopic();
         world.heal();
         before.putAll(world.safetyChecks().states());
-        world.zooKeeper().observe(this::agreed);
         world.trace().add(cut + " begins");
         world.network().begin(cut);
         Set<Integer> smaller = cut.from().size() <= cut.to().size() ? cut.from() : cut.to();
@@ -116,15 +110,6 @@ final class LastingCut {
         return Assignment.of(Replicas.of(chosen));
     }
 
-    private void agreed(SimZooKeeper.Txn txn) {
-        for (SimTree.Change change : txn.changes()) {
-            world.safetyChecks()
-                    .transition(change)
-                    .filter(each -> each.after().leader() != each.before().leader())
-                    .ifPresent(each -> world.nodeOf(txn.session()).ifPresent(by -> electors.put(each.partition(), by)));
-        }
-    }
-
     private void watch() {
         long startMs = clock.nowMs();
         while (clock.nowMs() - startMs < WATCH_MS) {
@@ -145,7 +130,7 @@ final class LastingCut {
         Replicas survivors = first.isr().filter(id -> node(id).isUp());
         boolean isPromised = canServe(partition, first.leader(), survivors)
                 || canServe(partition, now.leader(), maximalIsr(partition, now));
-        if (!isPromised || lacksFormerLeader(partition, now)) {
+        if (!isPromised) {
             excusedMs.put(partition, clock.nowMs());
         }
         long sinceMs = Math.max(
@@ -175,24 +160,6 @@ final class LastingCut {
                 && members.stream()
                         .allMatch(one -> members.stream()
                                 .allMatch(other -> world.network().reaches(node(one), other)));
-    }
-
-    /**
-     * The exception of promise (e). A controller has replaced a leader that it does not reach by one that it reaches.
-     * The former leader has never learned that it must follow, and the minimum cannot be met without it.
-     */
-    private boolean lacksFormerLeader(PartitionId partition, PartitionState now) {
-        SimNode elector = electors.get(partition);
-        PartitionState first = before.get(partition);
-        SimNode former = node(first.leader());
-        if (elector == null || !former.isUp()) {
-            return false;
-        }
-        Replicas reached = first.isr().filter(id -> world.network().reaches(elector, id));
-        return reached.contains(now.leader())
-                && !reached.contains(former.id())
-                && reached.size() < world.minIsr()
-                && former.broker().replicas().get(partition).leaderEpoch < now.leaderEpoch();
     }
 
     private SimNode node(int id) {

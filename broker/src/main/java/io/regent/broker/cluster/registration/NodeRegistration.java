@@ -136,8 +136,8 @@ public final class NodeRegistration implements AutoCloseable {
     }
 
     /** As {@link WriteFence#mayBeTakenOver}. */
-    public boolean mayBeTakenOver(PartitionId partition, int leaderEpoch, Set<Integer> isr) {
-        return fence.mayBeTakenOver(partition, leaderEpoch, isr);
+    public boolean mayBeTakenOver(PartitionId partition, int leaderEpoch, Set<Integer> isr, int minIsr) {
+        return fence.mayBeTakenOver(partition, leaderEpoch, isr, minIsr);
     }
 
     /** Tells the fence where it finds the partitions that this broker leads. Call it before {@link #register}. */

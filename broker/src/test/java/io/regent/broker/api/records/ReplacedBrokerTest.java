@@ -112,7 +112,7 @@ class ReplacedBrokerTest {
         assertAnswered(ALONE);
         assertAnswered(ALONE, UNKNOWN);
 
-        broker.takeover = (partition, leaderEpoch, isr) -> false;
+        broker.takeover = (partition, leaderEpoch, isr, minIsr) -> false;
 
         assertAnswered(ALONE, REPLICATED);
     }
@@ -121,7 +121,7 @@ class ReplacedBrokerTest {
     @Test
     void aConsumerFirstReadsItsBacklogUnlessTheLeaderIsFenced() {
         stall(true);
-        broker.takeover = (partition, leaderEpoch, isr) -> true;
+        broker.takeover = (partition, leaderEpoch, isr, minIsr) -> true;
         long end = broker.replicas.partitions().requireLog(TestBroker.PARTITION).highWatermark();
         var atEnd = new FetchRequest.PartitionData(Uuid.ZERO_UUID, end, 0, 1 << 20, Optional.empty());
         FetchRequest caughtUp = FetchRequest.Builder.forConsumer(VERSION, 0, 1, Map.of(TestBroker.PARTITION, atEnd))

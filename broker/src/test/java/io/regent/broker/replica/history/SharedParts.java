@@ -71,7 +71,7 @@ final class SharedParts implements AutoCloseable {
                 new FakeController(),
                 () -> 1,
                 (partition, leaderEpoch, isr) -> true,
-                (partition, leaderEpoch, isr) -> false,
+                (partition, leaderEpoch, isr, minIsr) -> false,
                 () -> UnreliablePeers.NONE,
                 new CommitFlushes(),
                 operations,

@@ -70,7 +70,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
         final int leaderEpoch;
         volatile boolean open;
         boolean deletedOrDenied;
-        Optional<PartitionState> stored = Optional.empty();
+        volatile Optional<PartitionState> stored = Optional.empty();
 
         Leadership(PartitionId partition, int leaderEpoch, boolean open) {
             this.partition = partition;
@@ -120,15 +120,21 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
 
     /**
      * Whether another broker may take over, or has taken over, a partition that this broker leads. That is so if the
-     * ISR has another member, unless the fence has opened the partition again. A fence that never closed has found
-     * nothing, since a controller that decides alone leaves no report.
+     * fence has read of another leader. It is also so if the other members of the ISR reach the minimum, unless the
+     * fence has opened the partition again. A fence that never closed has found nothing, since a controller that
+     * decides alone leaves no report.
      *
      * @param isr the largest ISR that may be in force
      */
-    public boolean mayBeTakenOver(PartitionId partition, int leaderEpoch, Set<Integer> isr) {
+    public boolean mayBeTakenOver(PartitionId partition, int leaderEpoch, Set<Integer> isr, int minIsr) {
         Leadership led = doubted.get(partition);
-        boolean isKept = led != null && led.leaderEpoch == leaderEpoch && led.open;
-        return isr.size() > 1 && !isKept;
+        boolean isDoubted = led != null && led.leaderEpoch == leaderEpoch;
+        boolean isKept = isDoubted && led.open;
+        return (isDoubted && isReplaced(led)) || (isr.size() > minIsr && !isKept);
+    }
+
+    private boolean isReplaced(Leadership led) {
+        return led.stored.filter(state -> state.leader() != brokerId).isPresent();
     }
 
     /** The reports against this broker, the controller or the live brokers have changed. */
@@ -222,9 +228,7 @@ public final class WriteFence implements BrokerRegistrar.Listener, ZkSession.Lis
     }
 
     private boolean isOpen(Leadership led, long waitedMs) {
-        boolean isReplaced =
-                led.stored.filter(state -> state.leader() != brokerId).isPresent();
-        if (isReplaced || (suspected && (unregistered || led.deletedOrDenied || !session.isConnected()))) {
+        if (isReplaced(led) || (suspected && (unregistered || led.deletedOrDenied || !session.isConnected()))) {
             return false;
         }
         boolean awaitsSuccessor = suspected

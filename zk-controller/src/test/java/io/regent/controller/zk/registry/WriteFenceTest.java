@@ -139,7 +139,7 @@ class WriteFenceTest {
 
         assertOpensAfter(COMMIT_WAIT_MS);
         assertThat(mayBeTakenOver()).isFalse();
-        assertThat(fence.mayBeTakenOver(PARTITION, leaderEpoch + 1, Set.of(1, 2)))
+        assertThat(fence.mayBeTakenOver(PARTITION, leaderEpoch + 1, Set.of(1, 2), 1))
                 .isTrue();
 
         store(2);
@@ -150,11 +150,26 @@ class WriteFenceTest {
     @Test
     void nobodyTakesOverAPartitionWithoutAnotherIsrMember() {
         report(OTHER_REGENT_NODE, 2, 3);
-        assertThat(fence.mayBeTakenOver(PARTITION, leaderEpoch, Set.of(1))).isFalse();
+        assertThat(fence.mayBeTakenOver(PARTITION, leaderEpoch, Set.of(1), 1)).isFalse();
+    }
+
+    @Test
+    void aPartitionWhoseMinimumNeedsThisBrokerIsTakenOverOnlyOnceAnotherLeaderIsStored() {
+        assertThat(fence.mayBeTakenOver(PARTITION, leaderEpoch, Set.of(1, 2), 2))
+                .isFalse();
+        report(OTHER_REGENT_NODE, 2, 3);
+        assertStays(false, COMMIT_WAIT_MS + READ_MS);
+        assertThat(fence.mayBeTakenOver(PARTITION, leaderEpoch, Set.of(1, 2), 2))
+                .isFalse();
+
+        store(2);
+        assertStays(false, READ_MS);
+        assertThat(fence.mayBeTakenOver(PARTITION, leaderEpoch, Set.of(1, 2), 2))
+                .isTrue();
     }
 
     private boolean mayBeTakenOver() {
-        return fence.mayBeTakenOver(PARTITION, leaderEpoch, Set.of(1, 2));
+        return fence.mayBeTakenOver(PARTITION, leaderEpoch, Set.of(1, 2), 1);
     }
 
     @Test

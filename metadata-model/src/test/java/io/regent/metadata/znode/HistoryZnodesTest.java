@@ -52,6 +52,33 @@ class HistoryZnodesTest {
         }
     }
 
+    /** The last case is what release 1.3.0 writes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"4f2a", KnownBrokers.LOST_STORAGE, ""})
+    void knownBrokersStoreAStorageIdUnlessItIsUnknown(String storageId) throws BadZnodeException {
+        byte[] data = json("{'version':3,'controller_epoch':7,'brokers':[{'id':5,'epoch':15,'min_isr':2,'crashed':true"
+                + storageField(storageId) + "}]}");
+        KnownBrokers known = KnownBrokersZnode.decode(data);
+
+        assertThat(known.entry(5).orElseThrow().storageId()).isEqualTo(storageId);
+        assertThat(KnownBrokersZnode.encode(known)).isEqualTo(data);
+    }
+
+    /** The last case is what release 1.3.0 writes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"4f2a", ""})
+    void aTagStoresAStorageIdIfTheBrokerReportsOne(String storageId) throws BadZnodeException {
+        RegistrationTag tag = new RegistrationTag(7, storageId);
+        byte[] data = json("{'version':2,'previous_epoch':7" + storageField(storageId) + ",'locks':['a']}");
+
+        assertThat(ProcessLocksField.encode(tag, Set.of("a"))).isEqualTo(data);
+        assertThat(RegistrationTagZnode.decode(TAG, data)).isEqualTo(tag);
+    }
+
+    private static String storageField(String storageId) {
+        return storageId.isEmpty() ? "" : ",'storage_id':'" + storageId + "'";
+    }
+
     @Test
     void knownBrokersStoreHowManyTermsWereNotRegents() throws BadZnodeException {
         KnownBrokers known = KnownBrokers.NONE.inheritedBy(7, 4).keptBy(7, new TreeMap<>());

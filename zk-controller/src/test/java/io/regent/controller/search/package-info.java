@@ -12,6 +12,7 @@
  * directories, deletions, consumers or older brokers. The search itself has no late or lost requests, fences,
  * {@code acks=1} or moving sessions. It never cuts off the controller, and a cut from the leader alone stops only
  * fetches. The roll call and most of a starting broker's wait are models. An accusation succeeds at once, and in one
- * setup of two nodes also against a live node.
+ * setup of two nodes also against a live node. Its brokers report no storage ids and do not flush before a commit, so
+ * only the simulator checks the wait for all replicas and what a power cut may lose.
  */
 package io.regent.controller.search;

@@ -322,8 +322,8 @@ final class RandomEvents {
                 node.loseDisk();
             }
             case 1, 2, 3 -> {
-                world.trace().add("node " + node.id() + " loses its power");
-                node.losePower();
+                world.trace().add("node " + node.id() + " loses its power or its volume");
+                node.losePowerOrVolume();
             }
             default -> {
                 world.trace().add("node " + node.id() + " is killed");
@@ -372,7 +372,7 @@ final class RandomEvents {
         SimNode node = oftenTheController();
         if (node.isUp()) {
             world.trace().add("the machine of node " + node.id() + " fails");
-            node.losePower();
+            node.losePowerOrVolume();
             if (clock.oneIn(2)) {
                 node.start();
             }

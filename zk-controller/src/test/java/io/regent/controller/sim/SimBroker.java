@@ -2,6 +2,7 @@ package io.regent.controller.sim;
 
 import io.regent.controller.link.transport.BrokerResponse;
 import io.regent.controller.link.transport.HandoverTags;
+import io.regent.controller.link.transport.SuspectedBrokersTag;
 import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
 import io.regent.controller.sim.check.SafetyChecks;
@@ -117,6 +118,8 @@ public final class SimBroker {
         /** When each follower last had all records. A new leader epoch counts as such a time. */
         final Map<Integer, Long> caughtUpMs = new HashMap<>();
 
+        final SimEarlyLeavers earlyLeavers = new SimEarlyLeavers();
+
         long epochStartMs;
 
         Optional<SimHolds.Hold> hold = Optional.empty();
@@ -124,6 +127,11 @@ public final class SimBroker {
         Replica(Uuid topicId, SimLog log) {
             this.topicId = topicId;
             this.log = log;
+        }
+
+        /** The largest ISR that may be in force. */
+        public Replicas maximalIsr() {
+            return isr.union(requestedIsr);
         }
 
         public boolean hasExpiredHold(long nowMs) {
@@ -166,6 +174,7 @@ public final class SimBroker {
             return end;
         }
         world.counters().reach(Situation.QUERY_DENIED);
+        world.diskChecks().hide(partition, node.id());
         return node.denies(Mistake.NO_DESCRIBE)
                 ? Optional.of(LogEnd.DENIED)
                 : end.map(known -> known.offset() == 0
@@ -244,6 +253,7 @@ public final class SimBroker {
                 brokerWitness.firstLeaderAndIsr(node.id(), node.brokerEpoch(), request, metadata);
             }
             hasReceivedLeaderAndIsr = true;
+            Set<Integer> suspected = SuspectedBrokersTag.in(request.data());
             request.partitionStates().forEach(state -> {
                 // Only worlds whose topics are never deleted have requests without ids.
                 boolean hasIds = request.version() >= BrokerResponse.LeaderAndIsr.LOWEST_VERSION;
@@ -253,7 +263,7 @@ public final class SimBroker {
                         .add(new LeaderAndIsrPartitionError()
                                 .setTopicName(hasIds ? "" : state.topicName())
                                 .setPartitionIndex(state.partitionIndex())
-                                .setErrorCode(become(state, id).code()));
+                                .setErrorCode(become(state, id, suspected).code()));
             });
         }
         return new LeaderAndIsrResponse(data, request.version());
@@ -277,7 +287,7 @@ public final class SimBroker {
         return epochs;
     }
 
-    private Errors become(LeaderAndIsrPartitionState state, Uuid topicId) {
+    private Errors become(LeaderAndIsrPartitionState state, Uuid topicId, Set<Integer> suspected) {
         PartitionId partition = new PartitionId(state.topicName(), state.partitionIndex());
         SimDisk.Stored stored = disk.get(partition);
         if (stored != null && stored.isFailed()) {
@@ -313,6 +323,9 @@ public final class SimBroker {
         replicas.put(partition, replica);
         if (canFollow(state.leader()) || state.leader() == node.id()) {
             stored.reached(state.leaderEpoch());
+            if (state.leader() == node.id() && !node.role().isKafka()) {
+                noteLeavers(state, replica, suspected);
+            }
             if (state.leaderEpoch() > replica.leaderEpoch) {
                 holds.end(partition, replica);
                 replica.fetchedOffsets.clear();
@@ -327,6 +340,20 @@ public final class SimBroker {
             world.recordChecks().leads(partition, node.id(), replica);
         }
         return Errors.NONE;
+    }
+
+    /** A leader that has not led in the previous epoch cannot tell which replicas were in the ISR a moment ago. */
+    private void noteLeavers(LeaderAndIsrPartitionState state, Replica replica, Set<Integer> suspected) {
+        boolean continues = replica.leader == node.id() && state.leaderEpoch() <= replica.leaderEpoch + 1;
+        if (!continues) {
+            replica.earlyLeavers.clear();
+        }
+        replica.earlyLeavers.note(
+                continues ? replica.maximalIsr() : Replicas.of(state.replicas()),
+                Replicas.of(state.isr()),
+                state.leaderEpoch() > replica.leaderEpoch ? suspected : Set.of(),
+                node.unreliablePeers(),
+                world.clock().nowMs());
     }
 
     /** Regent's brokers replace the log of a deleted topic with the same name when no replica needs it. */

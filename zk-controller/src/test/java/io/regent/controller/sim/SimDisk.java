@@ -14,6 +14,9 @@ public final class SimDisk {
     /** The broker epoch of the last clean stop, until the next start. */
     private long cleanEpoch = RegistrationTag.UNCLEAN;
 
+    /** Changes when the machine boots and when the disk is replaced. */
+    private int storageId;
+
     /** The log of one replica of one topic. */
     public static final class Stored {
         private final Uuid topicId;
@@ -62,8 +65,8 @@ public final class SimDisk {
     }
 
     /** The broker starts. */
-    RegistrationTag open() {
-        RegistrationTag tag = new RegistrationTag(cleanEpoch);
+    RegistrationTag open(boolean reportsStorageId) {
+        RegistrationTag tag = new RegistrationTag(cleanEpoch, reportsStorageId ? Integer.toString(storageId) : "");
         cleanEpoch = RegistrationTag.UNCLEAN;
         return tag;
     }
@@ -73,8 +76,19 @@ public final class SimDisk {
         stored.values().forEach(each -> each.log.loseUnflushed());
     }
 
+    /** The machine boots, and so has a new page cache. */
+    void boot() {
+        storageId++;
+    }
+
+    /** It is 0 until the first boot or new disk. */
+    public int storageId() {
+        return storageId;
+    }
+
     /** The disk is replaced by an empty one. */
     void empty() {
+        storageId++;
         stored.clear();
         cleanEpoch = RegistrationTag.UNCLEAN;
     }

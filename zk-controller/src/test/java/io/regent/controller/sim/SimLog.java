@@ -5,7 +5,9 @@ import io.regent.metadata.LogQuestion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 
 /**
  * The records of one replica, by number. They survive a restart of the process; unflushed ones do not survive a failure
@@ -50,6 +52,19 @@ public final class SimLog {
     /** Whether this log contains the other one, and more. */
     public boolean hasMoreThan(SimLog other) {
         return records.size() > other.records.size() && sameAs(other.retained()) == other.records.size();
+    }
+
+    /** Whether the longer of the two logs contains the shorter one, with the same leader epochs. */
+    public boolean agreesWith(SimLog other) {
+        int common = Math.min(records.size(), other.records.size());
+        return common == 0 || hasSameEntry(other, common - 1);
+    }
+
+    /** The offset of the first of these records that this log lacks, and that was not deleted. */
+    public OptionalInt firstMissing(List<Integer> others) {
+        return IntStream.range(sameAs(others), others.size())
+                .filter(offset -> others.get(offset) != DELETED)
+                .findFirst();
     }
 
     void append(int record, int leaderEpoch) {

@@ -10,6 +10,7 @@ import io.regent.controller.sim.runtime.SimProcess;
 import io.regent.controller.sim.zookeeper.SimSession;
 import io.regent.controller.sim.zookeeper.SimTree;
 import io.regent.controller.status.Replaceability;
+import io.regent.controller.status.UnreliablePeers;
 import io.regent.controller.zk.registry.BrokerRegistrar;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
@@ -209,7 +210,7 @@ public final class SimNode {
     }
 
     /** The session that has last created this node's registration. */
-    long registeredSession() {
+    public long registeredSession() {
         return registeredSession;
     }
 
@@ -241,6 +242,11 @@ public final class SimNode {
 
     public Optional<SimController> regentController() {
         return simController;
+    }
+
+    /** The nodes that work only in part, as this node sees them. Kafka's brokers know of none. */
+    UnreliablePeers unreliablePeers() {
+        return simController.isPresent() ? loop().status().unreliablePeers() : UnreliablePeers.NONE;
     }
 
     /** Whether this node runs Regent's controller. */
@@ -338,7 +344,7 @@ public final class SimNode {
         simController = Optional.of(mine);
         session.open();
         SimProcess current = process;
-        RegistrationTag tag = disk.open();
+        RegistrationTag tag = disk.open(world.has(Safeguard.STORAGE_IDS));
         crashTagUntilMs = tag.previousEpoch() == RegistrationTag.UNCLEAN
                 ? Long.MAX_VALUE
                 : Math.min(crashTagUntilMs, world.clock().nowMs());
@@ -518,28 +524,40 @@ public final class SimNode {
         registeredSession = sessionId;
     }
 
-    /** The machine fails, and the unflushed ends of its logs are lost. */
+    /** The machine loses its power and the unflushed ends of its logs, and boots again. */
     void losePower() {
+        loseUnflushed(true);
+    }
+
+    /** The machine loses its power, or only its volume, as when that is detached by force. */
+    void losePowerOrVolume() {
+        loseUnflushed(world.clock().chance(2) == 1);
+    }
+
+    private void loseUnflushed(boolean reboots) {
         kill();
         disk.loseUnflushed();
-        mayReboot();
-        world.recordChecks().logsWereDamaged(this);
+        goDown(reboots);
+        world.recordChecks().logsWereDamaged(this, reboots);
     }
 
     /** The machine is replaced, and all its logs are lost. */
     void loseDisk() {
         kill();
         disk.empty();
-        mayReboot();
-        world.recordChecks().logsWereDamaged(this);
+        goDown(world.clock().chance(2) == 1);
+        world.recordChecks().logsWereDamaged(this, true);
     }
 
     /**
      * Logs can also be damaged under a kernel that keeps running, and which then shows that the last process is dead.
      * In either case the other nodes may get no packets from the machine until the next start.
      */
-    private void mayReboot() {
-        boots += world.clock().chance(2);
+    private void goDown(boolean reboots) {
+        if (reboots) {
+            boots++;
+            disk.boot();
+        }
         isHostDown = world.clock().oneIn(2);
     }
 
@@ -556,7 +574,7 @@ public final class SimNode {
         return startedMs;
     }
 
-    /** Kills the process. */
+    /** Kills the process. The page cache and the storage id stay. */
     void kill() {
         if (isUp()) {
             process.kill();

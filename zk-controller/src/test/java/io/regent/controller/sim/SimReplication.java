@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A simulated broker as a leader: it appends records, checks which replicas follow, commits, and changes the ISR. */
@@ -117,6 +118,11 @@ final class SimReplication {
         boolean hasMinIsr = replica.isr.size() >= Math.min(world.minIsr(), replica.replicas.size());
         boolean rises = hasMinIsr || !node.rules().holdsHighWatermarkBelowMinIsr();
         if (rises && replica.highWatermark < replica.log.records().size()) {
+            if (world.has(Safeguard.FLUSH_BEFORE_COMMIT)
+                    && replica.earlyLeavers.requireFlush(
+                            replica, node.unreliablePeers(), world.clock().nowMs())) {
+                replica.log.flush();
+            }
             replica.highWatermark = replica.log.records().size();
             world.recordChecks().committed(partition, node.id(), replica);
             if (world.clock().oneIn(DELETED_ONE_IN)) {
@@ -223,6 +229,12 @@ final class SimReplication {
             case NONE -> {
                 PartitionState state = altered.get().state();
                 if (state.version() >= replica.partitionEpoch && state.leaderEpoch() == leaderEpoch) {
+                    replica.earlyLeavers.note(
+                            replica.maximalIsr(),
+                            state.isr(),
+                            Set.of(),
+                            node.unreliablePeers(),
+                            world.clock().nowMs());
                     replica.isr = state.isr();
                     replica.partitionEpoch = state.version();
                     replica.recovery = state.recovery();

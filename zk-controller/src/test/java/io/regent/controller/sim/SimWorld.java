@@ -8,6 +8,7 @@ import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.search.BrokerRules;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
+import io.regent.controller.sim.check.DiskChecks;
 import io.regent.controller.sim.check.ElectionChecks;
 import io.regent.controller.sim.check.HandoverChecks;
 import io.regent.controller.sim.check.MaintenanceChecks;
@@ -33,6 +34,7 @@ import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.cluster.ClusterZnodes;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +71,7 @@ public final class SimWorld implements AutoCloseable {
     private final SafetyChecks safetyChecks;
     private final BrokerSafetyChecks brokerSafetyChecks;
     private final RecordChecks recordChecks;
+    private final DiskChecks diskChecks;
     private final ElectionChecks electionChecks;
     private final HandoverChecks handoverChecks;
     private final Suspicions suspicions;
@@ -88,6 +91,8 @@ public final class SimWorld implements AutoCloseable {
     private final boolean hasKafkaController;
 
     private final MaintenanceChecks maintenanceChecks = new MaintenanceChecks(this);
+
+    private final Set<Safeguard> safeguards = EnumSet.allOf(Safeguard.class);
 
     private boolean isHealingEnabled;
     private long topicIds;
@@ -149,6 +154,7 @@ public final class SimWorld implements AutoCloseable {
         this.producers = new SimProducers(clock, counters);
         this.brokerSafetyChecks = new BrokerSafetyChecks(safetyChecks, clock, this::violate);
         this.zooKeeper = new SimZooKeeper(clock);
+        this.diskChecks = new DiskChecks(this);
         this.recordChecks = new RecordChecks(this);
         this.electionChecks = new ElectionChecks(this);
         this.handoverChecks = new HandoverChecks(this);
@@ -280,11 +286,23 @@ public final class SimWorld implements AutoCloseable {
         return recordChecks;
     }
 
+    public DiskChecks diskChecks() {
+        return diskChecks;
+    }
+
+    boolean has(Safeguard safeguard) {
+        return safeguards.contains(safeguard);
+    }
+
+    void switchOff(Safeguard safeguard) {
+        safeguards.remove(safeguard);
+    }
+
     HandoverChecks handoverChecks() {
         return handoverChecks;
     }
 
-    ElectionChecks electionChecks() {
+    public ElectionChecks electionChecks() {
         return electionChecks;
     }
 
@@ -325,7 +343,7 @@ public final class SimWorld implements AutoCloseable {
         return counters;
     }
 
-    boolean isUncleanAllowed() {
+    public boolean isUncleanAllowed() {
         return uncleanAllowed;
     }
 
@@ -355,7 +373,7 @@ public final class SimWorld implements AutoCloseable {
     }
 
     /** Whether the brokers of Apache Kafka run for {@code /controller}. */
-    boolean hasKafkaController() {
+    public boolean hasKafkaController() {
         return hasKafkaController;
     }
 

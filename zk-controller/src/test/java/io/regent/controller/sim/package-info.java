@@ -14,6 +14,12 @@
  * cluster must then recover from them, from a power cut, from a misconfigured node, and by healing from the loss of two
  * of its six brokers.
  *
+ * <p>A killed process keeps its page cache and its storage id. A power cut or a new disk changes the id, and a volume
+ * that is detached by force loses its unflushed records under the same id. Regent's leaders flush before they commit
+ * while Kafka would wait for a follower. {@code DiskChecks} checks in all histories that a record is lost only if every
+ * disk that had to keep it was destroyed, and lists the conditions. {@code LostPowerTest} shows that this check fails
+ * without the storage ids, and without the flush.
+ *
  * <p>All histories check promise (f), that a planned change of leader loses no record with {@code acks=1}. Each change
  * whose leader has not failed counts as planned. Its successor must have all such records at the commit, and the former
  * leader must acknowledge none afterwards. {@code HandoverChecks} has the exceptions, and also fails if a working
@@ -39,6 +45,7 @@
  *       and any order of candidates passes.
  *   <li>Worlds with Kafka's controller or old brokers have no moves, deletions or garbage. The former also have no
  *       failed directories, forged epochs or trial of healing.
+ *   <li>A flush takes no time. The check demands it only after a verdict, and not when a leader removes a follower.
  *   <li>Copies ignore their rate, disks never fill, and healing plans without sizes.
  *   <li>The decision to move a session, and rare sequences of silence, crashes and failovers, have tests of their own.
  *   <li>Where Kafka needs an operator, the simulation acts as one.

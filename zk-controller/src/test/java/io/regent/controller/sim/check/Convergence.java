@@ -177,7 +177,7 @@ public final class Convergence {
 
     /** An in-sync replica that can lead must have replaced a leader that cannot. */
     private void isLedIfPossible(PartitionId partition, PartitionState state) {
-        if (state != null && !isGoing(partition.topic())) {
+        if (state != null && !isGoing(partition.topic()) && !awaitsOperator(partition, state)) {
             boolean someCan = state.isr().stream().anyMatch(id -> canLead(id, partition));
             expect(
                     !someCan || (state.hasLeader() && seemsToLead(state.leader(), partition)),
@@ -185,6 +185,17 @@ public final class Convergence {
                     partition,
                     state);
         }
+    }
+
+    /** A member that has lost its storage waits for the logs of all replicas, also of one that cannot report it. */
+    private boolean awaitsOperator(PartitionId partition, PartitionState state) {
+        Assignment assignment = world.safetyChecks().assignment(partition);
+        return !state.hasLeader()
+                && !world.isUncleanAllowed()
+                && state.isr().stream().allMatch(world.electionChecks()::isNotedAsLost)
+                && assignment.replicas().without(assignment.adding().without(state.isr())).stream()
+                        .anyMatch(id ->
+                                !canLead(id, partition) || world.nodes().get(id).ignoresControllers());
     }
 
     private void leadsInTime(SimNode node) {

@@ -84,6 +84,12 @@ public final class ElectionChecks {
             world.violate(objection(write, write.before().isr()).orElseThrow() + " in " + write.partition() + ": "
                     + write.before() + ", then " + write.after());
         }
+        Replicas removed = write.before().isr().without(write.after().isr());
+        removed.filter(znodes.assignment(write.partition()).target()::contains).stream()
+                .filter(id -> origins.stream().allMatch(isr -> isr.contains(id)))
+                .filter(id -> !hasFailed(write, id) && isSuspected(write, id))
+                .forEach(id -> world.diskChecks()
+                        .leftEarly(write.partition(), id, write.after().leaderEpoch()));
     }
 
     /** Why the written state cannot follow from this ISR; empty if it can. */
@@ -152,6 +158,14 @@ public final class ElectionChecks {
     private boolean hasCrashTag(Write write, int id) {
         return world.nodes().get(id).hadCrashTagSince(write.by().informedUntilMs())
                 || handled.entry(id).flatMap(KnownBrokers.Entry::crashed).orElse(false);
+    }
+
+    /** Whether the broker has rebooted or got a new disk, and ZooKeeper still has the note of that. */
+    boolean isNotedAsLost(int id) {
+        return handled.entry(id)
+                        .filter(entry -> entry.storageId().equals(KnownBrokers.LOST_STORAGE))
+                        .isPresent()
+                && world.nodes().get(id).disk().storageId() > 0;
     }
 
     private boolean isKnownToBeGone(Write write, int id) {

@@ -16,7 +16,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Checks promise (a): a record survives that was acknowledged with acks=all, or that a consumer has read. Only an
  * unclean election may lose it, or an election from an ISR in which a log is damaged. {@link ElectionChecks} judges
- * those elections.
+ * those elections, and {@link DiskChecks} the losses after damage.
  */
 public final class RecordChecks {
 
@@ -54,7 +54,9 @@ public final class RecordChecks {
             world.violate("committed records of " + partition + " are lost: leader " + broker + " lacks "
                     + before.subList(kept, before.size()));
         }
-        committed.put(key, leader.log.retained());
+        List<Integer> records = leader.log.retained();
+        world.diskChecks().committed(partition, broker, leader, records);
+        committed.put(key, records);
         damaged.computeIfPresent(key, (same, brokers) -> brokers.without(leader.isr));
     }
 
@@ -67,6 +69,7 @@ public final class RecordChecks {
     public void leads(PartitionId partition, int broker, SimBroker.Replica leader) {
         if (isCurrent(partition, leader)) {
             acceptDamage(partition, broker, Replicas.of(broker));
+            world.diskChecks().leads(partition, broker, leader);
         }
     }
 
@@ -82,7 +85,10 @@ public final class RecordChecks {
     }
 
     /** This broker is dead, and has lost the ends of its logs or all of them. */
-    public void logsWereDamaged(SimNode broker) {
+    public void logsWereDamaged(SimNode broker, boolean hasNewStorageId) {
+        if (!hasNewStorageId || broker.role().isKafka()) {
+            world.diskChecks().damagedUnnoticed(broker);
+        }
         znodes.states().keySet().stream()
                 .filter(partition -> znodes.assignment(partition).replicas().contains(broker.id()))
                 .filter(partition -> !isComplete(broker.id(), partition))

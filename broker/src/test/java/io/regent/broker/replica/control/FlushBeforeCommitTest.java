@@ -135,6 +135,24 @@ class FlushBeforeCommitTest {
     }
 
     @Test
+    void aNewLeaderFlushesForAFollowerThatItsPredecessorHasRemoved() {
+        broker.leaderAndIsr(TestBroker.state(2, 6, 60, List.of(1, 2, 3)));
+
+        broker.lead(7, 1, 2);
+
+        assertWriteWaitsForFlush();
+    }
+
+    @Test
+    void aNewLeaderDoesNotFlushForAPredecessorThatShutsDown() {
+        broker.leaderAndIsr(TestBroker.state(3, 6, 60, List.of(1, 2, 3)));
+
+        broker.lead(7, 1, 2);
+
+        assertWriteNeedsNoFlush();
+    }
+
+    @Test
     void aFollowerThatIsShortOfSpaceStartsTheFlushes() {
         var written = writeAndCopy();
         broker.time.sleep(1_000);

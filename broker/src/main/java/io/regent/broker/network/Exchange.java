@@ -341,8 +341,7 @@ final class Exchange implements Request.Responder {
         return TrafficClass.isHeartbeat(apiKey(), context.clientId());
     }
 
-    @Override
-    public long ageNs() {
+    long ageNs() {
         return System.nanoTime() - receivedNs;
     }
 

@@ -58,7 +58,8 @@ public record WriteObstacles(
         STALLED_DISK("disk-stalled", "its disk has stalled"),
         SHORT_OF_SPACE("writes-lack-space", "the leader or too many of its followers are short of disk space"),
         UNCONFIRMED_TIME("writes-lack-time", "the records get its time of day, which no other machine has confirmed"),
-        UNREACHED_MEMBER("follower-unreachable", "it waits for a member of the ISR that is suspected or cut off");
+        UNREACHED_MEMBER("follower-unreachable", "it waits for a member of the ISR that is suspected or cut off"),
+        NO_SECOND_COPY("follower-unreachable", "it waits for the return of its last follower, which has stopped fetching");
 
         private final String code;
         private final String reason;
@@ -169,6 +170,9 @@ public record WriteObstacles(
     private Optional<Obstacle> ofCommit(Partition partition, LeaderState leader) {
         if (partition.isUnderMinIsr()) {
             return Optional.of(Obstacle.UNDER_MIN_ISR);
+        }
+        if (leader.awaitsSecondCopy()) {
+            return Optional.of(Obstacle.NO_SECOND_COPY);
         }
         boolean waits =
                 leader.isr().isr().stream().anyMatch(member -> member != brokerId && isUnreached(member, leader));

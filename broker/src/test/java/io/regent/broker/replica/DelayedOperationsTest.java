@@ -170,7 +170,7 @@ class DelayedOperationsTest {
                 assertThat(other.result().get(10, TimeUnit.SECONDS)).isEqualTo("ended");
             }
             CountDownLatch retried = new CountDownLatch(1);
-            operations.retryIsrChange(1, retried::countDown);
+            operations.schedule(1, retried::countDown);
             assertThat(retried.await(10, TimeUnit.SECONDS)).isTrue();
         } finally {
             disk.complete(null);

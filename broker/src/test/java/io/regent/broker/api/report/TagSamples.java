@@ -337,7 +337,7 @@ final class TagSamples {
     private static HandoverQuestion question() {
         TreeMap<PartitionId, Successor> successors = new TreeMap<>();
         READINESS.keySet().forEach(id -> successors.put(id, new Successor(5, 6, id.partition() == 0)));
-        return new HandoverQuestion(successors, new TreeMap<>(Map.of(new PartitionId("b", 8), 9)));
+        return new HandoverQuestion(successors);
     }
 
     private static void copyFields(Message from, Message to) {

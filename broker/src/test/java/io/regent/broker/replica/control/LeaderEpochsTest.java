@@ -92,7 +92,7 @@ class LeaderEpochsTest {
         broker.lead(3, 1);
 
         assertThat(partition().log().orElseThrow().highWatermark()).isEqualTo(1);
-        // AcksAllCompletion fails a produce of epoch 1 by this.
+        // WriteCompletion fails a produce of epoch 1 by this.
         assertThat(partition().commitProgress().orElseThrow().ledSince()).isEqualTo(3);
     }
 

@@ -3,9 +3,9 @@ package io.regent.broker.replica;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides when a produce request with acks=all is done for one partition. Pure. */
-public final class AcksAllCompletion {
-    private AcksAllCompletion() {}
+/** Decides when a produce request that waits for the ISR is done for one partition. Pure. */
+public final class WriteCompletion {
+    private WriteCompletion() {}
 
     /**
      * The records are committed once the high watermark has passed them. If too few replicas are in sync by then, they

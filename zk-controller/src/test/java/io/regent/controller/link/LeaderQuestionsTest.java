@@ -36,8 +36,7 @@ class LeaderQuestionsTest {
     private static final PartitionId A = new PartitionId("a", 0);
     private static final PartitionId B = new PartitionId("b", 3);
     private static final HandoverQuestion QUESTION = new HandoverQuestion(
-            new TreeMap<>(Map.of(A, new Successor(4, 2, false), B, new Successor(6, 3, true))),
-            new TreeMap<>(Map.of(new PartitionId("c", 1), 8)));
+            new TreeMap<>(Map.of(A, new Successor(4, 2, false), B, new Successor(6, 3, true))));
 
     private final FakeTransport network = new FakeTransport();
     private final List<Map<PartitionId, Readiness>> reports = new ArrayList<>();

@@ -72,7 +72,6 @@ public final class AskedQuestions {
     }
 
     private void asked(Term term, int leader, long id, HandoverQuestion question) {
-        question.withdrawn().keySet().forEach(this::close);
         question.successors().forEach((partition, successor) -> {
             Subject subject = new Subject(term, partition, leader, successor);
             Wait last = open.get(partition);

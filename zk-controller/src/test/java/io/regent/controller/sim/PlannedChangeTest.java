@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerRequests.ElectionType;
-import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.sim.runtime.SimTrace;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerMarks;
@@ -211,7 +210,7 @@ class PlannedChangeTest {
 
         controller.kill();
 
-        await(HandoverQuestion.HOLD_MS + FAILOVER_MS, () -> acksOneRecords(leaderOf(MOVED)) > written);
+        await(3_000 + FAILOVER_MS, () -> acksOneRecords(leaderOf(MOVED)) > written);
     }
 
     private void slowDownSuccessor() {
@@ -247,7 +246,7 @@ class PlannedChangeTest {
 
     private void assertHandedOver(Kind kind, int expected) {
         await(SETTLE_MS, () -> leads(expected, MOVED));
-        world.pass(HandoverQuestion.HOLD_MS);
+        world.pass(3_000);
         assertThat(world.counters().situations())
                 .contains(kind.withoutLoss)
                 .doesNotContain(

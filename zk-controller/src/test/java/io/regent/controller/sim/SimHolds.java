@@ -27,13 +27,6 @@ final class SimHolds {
     }
 
     StopReplicaResponse respond(HandoverQuestion question) {
-        question.withdrawn().forEach((partition, leaderEpoch) -> {
-            SimBroker.Replica led = node.broker().replicas().get(partition);
-            if (led != null && led.leaderEpoch == leaderEpoch && led.hold.isPresent()) {
-                world.trace().add("the hold of " + partition + " on broker " + node.id() + " is withdrawn");
-                end(partition, led);
-            }
-        });
         return HandoverTags.response(question, this::readiness);
     }
 
@@ -69,12 +62,12 @@ final class SimHolds {
     private void begin(PartitionId partition, SimBroker.Replica led, int successor) {
         world.trace().add("broker " + node.id() + " holds writes to " + partition + " back for broker " + successor);
         Optional<Hold> hold = Optional.of(
-                new Hold(node.broker().controllerEpoch(), world.clock().nowMs() + HandoverQuestion.HOLD_MS));
+                new Hold(node.broker().controllerEpoch(), world.clock().nowMs() + 3_000));
         led.hold = hold;
         if (!world.clock().oneIn(LAGS_ONE_IN)) {
             whileLeading(world.clock().delayMs(), partition, led, () -> world.fetch(node, successor, partition, led));
         }
-        whileLeading(HandoverQuestion.HOLD_MS, partition, led, () -> {
+        whileLeading(3_000, partition, led, () -> {
             if (led.hold.equals(hold)) {
                 world.trace().add("the hold of " + partition + " on broker " + node.id() + " reaches its limit");
                 world.counters().reach(Situation.HOLD_EXPIRED);

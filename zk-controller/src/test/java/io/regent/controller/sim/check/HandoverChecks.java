@@ -1,6 +1,5 @@
 package io.regent.controller.sim.check;
 
-import io.regent.controller.port.HandoverQuestion;
 import io.regent.controller.sim.AskedQuestions;
 import io.regent.controller.sim.SimBroker;
 import io.regent.controller.sim.SimController;
@@ -165,7 +164,7 @@ public final class HandoverChecks {
                         && !znodes.isGoing(partition.topic())
                         && !znodes.wasRemovedByHand(partition.topic()))
                 .flatMap(SimNode::regentController)
-                .filter(by -> by.questions().isOpenSince(partition, by.informedUntilMs() - HandoverQuestion.HOLD_MS))
+                .filter(by -> by.questions().isOpenSince(partition, by.informedUntilMs() - 3_000))
                 .ifPresent(by -> world.violate("the controller has left the hold of " + partition + " on broker "
                         + leader.id() + " to its limit"));
     }

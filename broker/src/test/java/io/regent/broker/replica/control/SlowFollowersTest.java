@@ -125,6 +125,14 @@ class SlowFollowersTest {
     }
 
     @Test
+    void writesWithAcksOneAreMeasuredIfTheyWait() {
+        broker.replicas.appends().setAcksOneWaits(true);
+        acks = 1;
+        write(4, 500);
+        assertThat(gauge(3)).hasValueSatisfying(delayMs -> assertThat(delayMs).isPositive());
+    }
+
+    @Test
     void aWriteThatWaitsIsMeasuredBehindOneThatDoesNot() {
         for (int required : List.of(1, -1)) {
             var written = produce(broker, required, "a");

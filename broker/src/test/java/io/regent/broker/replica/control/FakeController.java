@@ -26,7 +26,7 @@ public final class FakeController implements AlterPartitionChannel {
         return asked.size();
     }
 
-    synchronized Set<Integer> proposedIsr() {
+    public synchronized Set<Integer> proposedIsr() {
         return isr(asked.element().proposal);
     }
 

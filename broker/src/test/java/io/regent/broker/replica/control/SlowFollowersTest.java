@@ -129,7 +129,7 @@ class SlowFollowersTest {
         broker.replicas.appends().setAcksOneWaits(true);
         acks = 1;
         write(4, 500);
-        assertThat(gauge(3)).hasValueSatisfying(delayMs -> assertThat(delayMs).isPositive());
+        assertThat(gauge(3)).contains(500L);
     }
 
     @Test

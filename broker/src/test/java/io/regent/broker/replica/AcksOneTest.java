@@ -100,6 +100,7 @@ class AcksOneTest {
         lead(1, 2, 3);
         var written = produce(broker, 1, "a");
         follow(broker, 2, 1);
+        broker.time.sleep(ACKS_ONE_WAIT_MS);
 
         hasWaited(ACKS_ONE_WAIT_MS - 1);
         assertThat(broker.controller.waiting()).isZero();

@@ -158,14 +158,6 @@ groups:
           summary: "{{ $labels.instance }} has discarded a decision, which is a bug. Report it with the log."
           runbook_url: docs/guide/runbook.md#regentinvaliddecisions
 
-      # Each node counts from 0 since its start, and increase() takes no restart for a rise.
-      - alert: RegentUnconfirmedHandovers
-        expr: increase(kafka_controller_kafkacontroller_unconfirmedhandovercount[1h]) > 0
-        labels: {severity: warning}
-        annotations:
-          summary: "A planned change of leaders may have lost records written with acks=1. The log of {{ $labels.instance }} names the partitions."
-          runbook_url: docs/guide/runbook.md#regentunconfirmedhandovers
-
       - alert: RegentControllerQueue
         expr: kafka_controller_controllerchannelmanager_totalqueuesize > 0
         for: 5m

@@ -9,11 +9,18 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.Settings;
 import io.regent.local.node.RegentLauncher;
+import io.regent.local.process.Signal;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,6 +81,75 @@ class AcknowledgedRecordsIT {
     }
 
     @Test
+    void aLeaderThatPausesBeforeItsFollowersHaveAWriteWithAcksOneLosesNothing() throws Exception {
+        List<Integer> replicas = cluster.controllerFirst().reversed();
+        int leader = replicas.getFirst();
+        NumberedTopic topic = new NumberedTopic(cluster, replicas, Map.of());
+        topic.write(100);
+        long bytes = Files.size(topic.segment(leader, 0));
+        FutureTask<Errors> write = new FutureTask<>(() -> topic.writeTo(leader));
+
+        PROXIES.of(leader).stall();
+        try {
+            Thread.ofVirtual().start(write);
+            await("the append").atMost(ItCluster.TIMEOUT).until(() -> Files.size(topic.segment(leader, 0)) > bytes);
+            cluster.signal(leader, Signal.STOP);
+            cluster.awaitState("another leader", topic.name(), state -> state.hasLeader() && state.leader() != leader);
+        } finally {
+            cluster.signal(leader, Signal.CONT);
+            PROXIES.of(leader).resume();
+        }
+
+        assertThat(write).succeedsWithin(ItCluster.TIMEOUT);
+        topic.assertHealsWithoutLoss();
+    }
+
+    @Test
+    void aDynamicKeyDecidesWhetherAWriteWithAcksOneWaitsForAPausedFollower() throws Exception {
+        List<Integer> replicas = cluster.controllerFirst().subList(1, 3);
+        NumberedTopic topic = new NumberedTopic(cluster, replicas, Map.of());
+        topic.write(100);
+
+        try {
+            setAcksOneWait(replicas.getFirst(), "false");
+            assertThat(isrAfterWriteWithPausedFollower(topic, replicas)).hasSize(2);
+        } finally {
+            setAcksOneWait(replicas.getFirst(), "true");
+        }
+        topic.assertHealsWithoutLoss();
+        assertThat(isrAfterWriteWithPausedFollower(topic, replicas)).containsExactly(replicas.getFirst());
+
+        topic.assertHealsWithoutLoss();
+        topic.delete();
+    }
+
+    private static void setAcksOneWait(int broker, String value) throws Exception {
+        String key = "regent.acks.one.wait.enable";
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker));
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        try (Admin admin = cluster.admin()) {
+            admin.incrementalAlterConfigs(Map.of(resource, List.of(change)))
+                    .all()
+                    .get();
+        }
+        cluster.awaitConfig(
+                resource.type(),
+                resource.name(),
+                config -> value.equals(config.get(key).value()));
+    }
+
+    private static List<Integer> isrAfterWriteWithPausedFollower(NumberedTopic topic, List<Integer> replicas)
+            throws IOException {
+        cluster.signal(replicas.getLast(), Signal.STOP);
+        try {
+            assertThat(topic.writeTo(replicas.getFirst())).isEqualTo(Errors.NONE);
+            return topic.state().isr().toList();
+        } finally {
+            cluster.signal(replicas.getLast(), Signal.CONT);
+        }
+    }
+
+    @Test
     void aLeaderThatOnlyClientsReachRefusesWritesThroughoutALongCut() throws Exception {
         cutOffLeader(Duration.ofSeconds(25));
     }
@@ -109,11 +185,15 @@ class AcknowledgedRecordsIT {
         List<Integer> replicas = cluster.controllerFirst().reversed();
         int leader = replicas.getFirst();
         NumberedTopic topic = new NumberedTopic(cluster, replicas, Map.of());
+        NumberedTopic early = new NumberedTopic(cluster, replicas, Map.of());
         topic.write(100);
-        assertThat(topic.offerTo(leader)).isEqualTo(Errors.NONE);
+        early.write(100);
+        assertThat(topic.writeTo(leader)).isEqualTo(Errors.NONE);
 
         PROXIES.of(leader).stall();
         try {
+            // This write arrives before the verdict, and no follower can fetch it.
+            early.writeTo(leader);
             cluster.awaitState("another leader", topic.name(), state -> state.hasLeader() && state.leader() != leader);
             await("a refusal by the former leader")
                     .atMost(ItCluster.TIMEOUT)
@@ -128,5 +208,6 @@ class AcknowledgedRecordsIT {
             PROXIES.of(leader).resume();
         }
         topic.assertHealsWithoutLoss();
+        early.assertHealsWithoutLoss();
     }
 }

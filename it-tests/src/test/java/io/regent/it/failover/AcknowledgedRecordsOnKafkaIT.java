@@ -9,6 +9,7 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.Settings;
+import io.regent.local.process.Signal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,6 +93,28 @@ class AcknowledgedRecordsOnKafkaIT {
     @Test
     void pausesInTurnCauseNoUncleanElection() throws Exception {
         failures.replicasPauseInTurn().assertHealsWithoutLoss();
+    }
+
+    /** Kafka acknowledges a write with acks=1 at once, so a failover could lose it. */
+    @Test
+    void aPausedBrokerLeavesTheIsrWhereItFollowsButKeepsWhatItLeads() throws Exception {
+        NumberedTopic led = new NumberedTopic(cluster, List.of(1, 2, 3), Map.of());
+        NumberedTopic followed = new NumberedTopic(cluster, List.of(2, 1, 3), Map.of());
+        followed.write(100);
+        led.write(100, "1");
+
+        cluster.signal(1, Signal.STOP);
+        try {
+            followed.awaitIsrSize(2);
+            followed.write(100);
+            assertThat(led.state().leader()).isEqualTo(1);
+        } finally {
+            cluster.signal(1, Signal.CONT);
+        }
+        assertThat(led.writeTo(1)).isEqualTo(Errors.NONE);
+
+        led.assertHealsWithoutLoss();
+        followed.assertHealsWithoutLoss();
     }
 
     @Test

@@ -34,8 +34,10 @@ class HungNodeIT {
             "zookeeper.session.timeout.ms",
             Integer.toString(SESSION_TIMEOUT_MS));
 
-    /** One of two nodes alone decides by heartbeats. */
+    /** One of two nodes alone decides by heartbeats. Only the unsafe failover replaces a silent leader of Kafka's. */
     private static final Map<String, String> HEARTBEATS = Map.of(
+            "regent.failure.unsafe.failover.enable",
+            "true",
             "regent.failure.heartbeat.timeout.ms",
             TIMEOUT_MS,
             "zookeeper.session.timeout.ms",

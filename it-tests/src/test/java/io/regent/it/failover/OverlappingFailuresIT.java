@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -93,14 +94,27 @@ class OverlappingFailuresIT {
         SlowDisks disks = new SlowDisks(directory);
         startSecuredWithTwoLogDirs(disks, new Certificates(directory));
         List<Integer> replicas = List.of(leader, controller, follower);
-        List<NumberedTopic> topics = List.of(
+        NumberedTopic unfetched = new NumberedTopic(cluster, replicas, Map.of());
+        List<NumberedTopic> paused = List.of(
                 new NumberedTopic(cluster, replicas, Map.of()), new NumberedTopic(cluster, replicas, TWO_IN_SYNC));
+        List<NumberedTopic> topics =
+                Stream.concat(Stream.of(unfetched), paused.stream()).toList();
         for (NumberedTopic topic : topics) {
             topic.write(100);
         }
 
+        // At first the follower only stops fetching, and leaves one ISR for the sake of a write with acks=1.
+        Path stalledLog = unfetched.segment(follower, 0).getParent();
+        disks.delay(stalledLog, Set.of(SlowDisks.Operation.WRITE), SlowDisks.STALL_MS);
+        await("a removal for the sake of acks=1").atMost(ItCluster.TIMEOUT).until(() -> {
+            unfetched.writeTo(leader);
+            return cluster.stateChangesOf(leader).contains("delay writes with acks=1");
+        });
+        unfetched.write(900);
+
         cluster.signal(follower, Signal.STOP);
-        for (NumberedTopic topic : topics) {
+        disks.restore(stalledLog);
+        for (NumberedTopic topic : paused) {
             topic.awaitIsrSize(2);
             topic.write(900);
         }
@@ -147,7 +161,7 @@ class OverlappingFailuresIT {
                     "log.dirs=" + disk + "," + disk.resolveSibling("second"));
         }
         follower = 3;
-        cluster.configure(follower, "regent.node.roles=broker");
+        cluster.configure(follower, "regent.node.roles=broker", "regent.failure.disk.stall.timeout.ms=0");
         cluster.shortenSessions(1, 2);
         cluster.restore();
         controller = cluster.controller().brokerId();

@@ -27,10 +27,11 @@ import org.junit.jupiter.api.Test;
 class RetriedBatchIT {
     /**
      * The pauses only stretch moments, so they must not be noticed. No leader comes from the timeout, so the logs are
-     * compared.
+     * compared. Writes with acks=1 make the records that only one replica has.
      */
     private static final Map<String, String> SETTINGS = Map.of(
             "regent.failure.silence.timeout.ms", "0",
+            "regent.acks.one.wait.enable", "false",
             "zookeeper.session.timeout.ms", "12000",
             "replica.fetch.max.bytes", "1",
             "auto.leader.rebalance.enable", "false",

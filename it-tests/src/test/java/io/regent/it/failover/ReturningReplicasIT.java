@@ -156,6 +156,19 @@ class ReturningReplicasIT {
     }
 
     @Test
+    void writesWithAcksOneSurviveIfTheKilledFollowerReturnsBeforeTheStoppedLeader() throws Exception {
+        NumberedTopic topic = written(List.of(leader, follower), Map.of());
+        cluster.imitateCrash(follower);
+        topic.write(RECORDS, "1");
+        cluster.shutDown(leader);
+
+        cluster.startSupervised(follower);
+        cluster.startSupervised(leader);
+
+        topic.assertHealsWithoutLoss();
+    }
+
+    @Test
     void aReplicaWithAWrongAddressDoesNotKeepTheRestartedLeaderFromLeading() throws Exception {
         NumberedTopic topic = written(List.of(leader, follower), TWO_IN_SYNC);
         cluster.shutDown(follower);

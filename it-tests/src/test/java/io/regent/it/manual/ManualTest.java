@@ -55,7 +55,6 @@ class ManualTest {
             "GroupCoordinatorShard",
             "Histogram",
             "PurgeTopicsFromClient",
-            "UnconfirmedHandoverCount",
             "IllegalArgumentException",
             "IllegalStateException",
             "KafkaAdminClient",

@@ -299,7 +299,6 @@ class StalledDiskIT {
         int leader = replicas.getFirst();
         String topic = "late";
         cluster.create(ItCluster.placed(topic, List.of(replicas)));
-        // With acks=1, this record might not reach the followers before the stall.
         Map<String, Object> defaults = Map.of("bootstrap.servers", cluster.bootstrap());
         try (var producer = new KafkaProducer<>(defaults, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(topic, "before")).get();

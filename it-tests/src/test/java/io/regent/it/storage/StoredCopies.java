@@ -47,7 +47,8 @@ record StoredCopies(StoredNodes nodes) {
             StoredCopies copies = new StoredCopies(nodes);
             nodes.start(1, Map.of());
             new StoredTransactions(nodes).write();
-            nodes.start(2, Map.of());
+            // Otherwise the leader ignores the replica.fetch.min.bytes of its slow follower.
+            nodes.start(2, Map.of("regent.acks.one.wait.enable", "false"));
             copies.writeLog(COPIED, List.of(2, 1));
             copies.writeLog(OVERLAPPED, List.of(1));
             nodes.stop(1);

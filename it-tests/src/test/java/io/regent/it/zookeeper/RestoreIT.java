@@ -9,6 +9,7 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
 import io.regent.it.fixtures.NumberedTopic;
 import io.regent.it.fixtures.PeerProcess;
+import io.regent.it.fixtures.Settings;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.Signal;
 import java.io.IOException;
@@ -152,7 +153,9 @@ class RestoreIT {
     }
 
     private void assertRestoreLosesNothing(MixedLauncher launcher, Source source) throws Exception {
-        try (ItCluster cluster = ItCluster.startZooKeeperFor(3, SETTINGS, launcher)) {
+        // Writes with acks=1 make the records that only one replica has.
+        Map<String, String> settings = Settings.merged(SETTINGS, Map.of("regent.acks.one.wait.enable", "false"));
+        try (ItCluster cluster = ItCluster.startZooKeeperFor(3, settings, launcher)) {
             cluster.startSupervised(1, 2, 3);
             NumberedTopic lagging = topicWithRecords(cluster, 1, 2);
             NumberedTopic diverged = topicWithRecords(cluster, 1, 2);

@@ -4,7 +4,6 @@ import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProxies;
 import io.regent.it.fixtures.Settings;
-import io.regent.testing.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,9 +22,6 @@ final class PlannedChanges implements AutoCloseable {
             Map.of("auto.leader.rebalance.enable", "false", "min.insync.replicas", "2");
 
     private static final int ONE_WAY_DELAY_MS = 100;
-    private static final int STALL_MS = 5_000;
-
-    private static final String UNREPORTED = "has not reported in time";
 
     enum Way {
         STOP,
@@ -34,17 +30,12 @@ final class PlannedChanges implements AutoCloseable {
         REASSIGNMENT
     }
 
-    /**
-     * What one change cost one client.
-     *
-     * @param isUnreported whether the controller went ahead without a leader's report
-     */
-    record Cost(String client, Way way, Tally tally, boolean isUnreported) {}
+    /** What one change cost one client. */
+    record Cost(String client, Way way, Tally tally) {}
 
     private final ItCluster cluster;
     private final Path commandConfig;
     private final List<TalliedLoad> loads = new ArrayList<>();
-    private int unreported;
 
     PlannedChanges(ItCluster cluster, Path directory) throws IOException {
         this.cluster = cluster;
@@ -106,17 +97,6 @@ final class PlannedChanges implements AutoCloseable {
         return costs;
     }
 
-    /** As {@link #maintain}, but a fetch of the first successor takes longer than the handover waits for it. */
-    List<Cost> maintainWithStalledSuccessor(int broker, PeerProxies proxies) throws Exception {
-        TcpProxy fetches = proxies.between(broker % BROKERS.size() + 1, broker);
-        fetches.slowDown(Integer.MAX_VALUE, STALL_MS);
-        loads.forEach(TalliedLoad::awaitAcknowledgedRound);
-        maintenance("enter", broker);
-        fetches.slowDown(Integer.MAX_VALUE, ONE_WAY_DELAY_MS);
-        maintenance("leave", broker);
-        return costsOf(Way.MAINTENANCE);
-    }
-
     private void maintenance(String action, int broker) {
         Commands.run(
                         "maintenance",
@@ -141,12 +121,9 @@ final class PlannedChanges implements AutoCloseable {
     }
 
     private List<Cost> costsOf(Way way) throws Exception {
-        int before = unreported;
         List<Cost> costs = new ArrayList<>();
         for (TalliedLoad load : loads) {
-            Tally tally = load.take();
-            unreported = cluster.linesWith(UNREPORTED).size();
-            costs.add(new Cost(load.topic(), way, tally, unreported > before));
+            costs.add(new Cost(load.topic(), way, load.take()));
         }
         return costs;
     }

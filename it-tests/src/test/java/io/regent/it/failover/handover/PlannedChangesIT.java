@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,10 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 class PlannedChangesIT {
     private static final int RECORDS_PER_SECOND = 100;
-    private static final int ATTEMPTS = 5;
-
-    /** A write that has waited this long may have seen the end of a hold, which lasts three seconds. */
-    private static final long EXPIRED_HOLD_MS = 2_500;
 
     @Test
     void noStopElectionMaintenanceOrReassignmentLosesARecord(@TempDir Path directory) throws Exception {
@@ -37,31 +32,15 @@ class PlannedChangesIT {
                 ItCluster cluster = ItCluster.startZooKeeperFor(3, settings, new RegentLauncher());
                 PlannedChanges changes = new PlannedChanges(cluster, directory)) {
             int broker = PlannedChanges.startWithLaggingSuccessor(cluster, proxies);
-            changes.start(RECORDS_PER_SECOND, WriterProgram.librdkafka("acks=1"));
+            // Each write waits for the lagging successor, so the client has to collect its records in batches.
+            changes.start(RECORDS_PER_SECOND, WriterProgram.librdkafka("acks=1", "max.in.flight=5"));
 
-            List<Cost> losses = new ArrayList<>(lossesOf(() -> changes.restart(broker)));
-            losses.addAll(lossesOf(() -> changes.maintain(broker)));
-            losses.addAll(lossesOf(() -> changes.maintainWithStalledSuccessor(broker, proxies)));
-            losses.addAll(lossesOf(changes::reassign));
+            List<Cost> costs = new ArrayList<>(changes.restart(broker));
+            costs.addAll(changes.maintain(broker));
+            costs.addAll(changes.reassign());
 
-            assertThat(losses).isEmpty();
-        }
-    }
-
-    /** Makes changes, and repeats them if they lost records only where the machine was too slow for the promise. */
-    private static List<Cost> lossesOf(Callable<List<Cost>> changes) throws Exception {
-        for (int attempt = 1; ; attempt++) {
-            List<Cost> costs = changes.call();
             costs.forEach(System.out::println);
-            List<Cost> losses =
-                    costs.stream().filter(cost -> cost.tally().lost() > 0).toList();
-            if (losses.isEmpty() || attempt == ATTEMPTS || !losses.stream().allMatch(PlannedChangesIT::wasTooSlow)) {
-                return losses;
-            }
+            assertThat(costs).filteredOn(cost -> cost.tally().lost() > 0).isEmpty();
         }
-    }
-
-    private static boolean wasTooSlow(Cost cost) {
-        return cost.isUnreported() || cost.tally().longestWaitMs() >= EXPIRED_HOLD_MS;
     }
 }

@@ -110,7 +110,7 @@ final class TalliedLoad implements AutoCloseable {
     /**
      * Waits until each partition has acknowledged a new record, and returns how many records have been sent by then.
      */
-    int awaitAcknowledgedRound() {
+    private int awaitAcknowledgedRound() {
         int first = sent.get();
         await("a write to each partition")
                 .until(() -> IntStream.range(first, sent.get())

@@ -115,9 +115,8 @@ final class DrillOptions {
             names = "--acks",
             paramLabel = "ACKS",
             defaultValue = "all",
-            description =
-                    "The acks of the drill's producer: all or 1 (default: all). With 1 it is not idempotent, and a"
-                            + " failover can lose acknowledged records, which fails the drill.")
+            description = "The acks of the drill's producer: all or 1 (default: all). With 1 it is not idempotent, and"
+                    + " Kafka's brokers can lose acknowledged records, which fails the drill.")
     private Acks acks;
 
     @Option(

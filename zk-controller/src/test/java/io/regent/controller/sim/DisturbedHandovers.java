@@ -24,19 +24,19 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs.Ids;
 
 /**
- * A history for promise (f): planned changes that meet a fault or another change while a leader holds writes back. A
- * hold lasts only milliseconds, so faults at random times would miss it.
+ * A history for promise (f): planned changes that meet a fault or another change once a leader is asked. A change lasts
+ * only milliseconds, so faults at random times would miss it.
  */
 final class DisturbedHandovers {
     private static final String TOPIC = "planned";
     private static final int PARTITIONS = 4;
     private static final int ROUNDS = 16;
-    private static final int LATEST_HOLD_MS = 1_000;
+    private static final int LATEST_QUESTION_MS = 1_000;
 
     /** Covers a healthy change, from the first question to the announcement. */
     private static final int LATEST_FAULT_MS = 20;
 
-    /** Longer than the limit of a hold. */
+    /** Longer than the controller's wait for a report, and a write's wait for a follower. */
     private static final int LONGEST_FAULT_MS = 4_500;
 
     private final SimWorld world;
@@ -62,7 +62,7 @@ final class DisturbedHandovers {
         world.heal();
         for (int round = 0; round < ROUNDS; round++) {
             plan();
-            awaitHold().ifPresent(this::disturb);
+            awaitQuestion().ifPresent(this::disturb);
             world.nodes().values().stream().filter(node -> !node.isUp()).forEach(SimNode::start);
         }
         mark(BrokerMarks.NONE);
@@ -91,12 +91,13 @@ final class DisturbedHandovers {
         }
     }
 
-    /** Returns the first leader that holds writes back; empty if none does so soon. */
-    private Optional<SimNode> awaitHold() {
-        for (int waitedMs = 0; waitedMs < LATEST_HOLD_MS; waitedMs += 2) {
+    /** Returns the first leader that is asked about a successor; empty if none is asked soon. */
+    private Optional<SimNode> awaitQuestion() {
+        long startMs = clock.nowMs();
+        for (int waitedMs = 0; waitedMs < LATEST_QUESTION_MS; waitedMs += 2) {
             world.pass(2);
             for (SimNode node : world.nodes().values()) {
-                if (node.isRunning() && node.broker().holds().holdsAny()) {
+                if (node.isRunning() && node.broker().wasAskedSince(startMs)) {
                     return Optional.of(node);
                 }
             }
@@ -123,7 +124,7 @@ final class DisturbedHandovers {
                 world.zooKeeper().slowDown(ms, false);
             }
             case 6 -> traced(broker(), "is short of space").runShortOfSpace(LONGEST_FAULT_MS);
-            case 7 -> traced(broker(), "has a slow disk").slowDownDisk(LONGEST_FAULT_MS);
+            case 7 -> traced(broker(), "has a slow disk").slowDownDisk(SimAcksOne.WAIT_MS + ms);
             default -> plan();
         }
         world.pass(ms);

@@ -1,6 +1,7 @@
 package io.regent.controller.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerRequests.ElectionType;
@@ -28,10 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Each kind of planned change in a cluster with at most one fault. Random histories accept the exceptions of promise
- * (f), and these tests show that a change does not depend on them.
- */
+/** Each kind of planned change in a cluster with at most one fault. The world checks that no record is lost. */
 class PlannedChangeTest {
     private static final PartitionId MOVED = new PartitionId("t", 0);
     private static final PartitionId OTHER = new PartitionId("t", 1);
@@ -59,16 +57,10 @@ class PlannedChangeTest {
     private int otherLeader;
 
     enum Kind {
-        STOP(Situation.STOP_WITHOUT_LOSS),
-        MAINTENANCE(Situation.MAINTENANCE_WITHOUT_LOSS),
-        ELECTION(Situation.ELECTION_WITHOUT_LOSS),
-        REASSIGNMENT(Situation.REASSIGNMENT_WITHOUT_LOSS);
-
-        private final Situation withoutLoss;
-
-        Kind(Situation withoutLoss) {
-            this.withoutLoss = withoutLoss;
-        }
+        STOP,
+        MAINTENANCE,
+        ELECTION,
+        REASSIGNMENT
     }
 
     @BeforeEach
@@ -92,20 +84,19 @@ class PlannedChangeTest {
     void aHealthyClusterLosesNoRecord(Kind kind) {
         begin(kind);
 
-        assertHandedOver(kind, successor);
+        assertHandedOver(successor);
     }
 
     @ParameterizedTest
     @EnumSource(names = "STOP", mode = EnumSource.Mode.EXCLUDE)
-    void theHoldOutlastsASlowCommit(Kind kind) {
+    void aSlowCommitLosesNoRecord(Kind kind) {
         begin(kind);
-        await(SETTLE_MS, this::isHeld);
+        await(SETTLE_MS, this::wasAsked);
         world.zooKeeper().slowDown(1_500, false);
         world.pass(1_000);
-        assertThat(isHeld()).isTrue();
         world.zooKeeper().slowDown(0, false);
 
-        assertHandedOver(kind, successor);
+        assertHandedOver(successor);
     }
 
     @ParameterizedTest
@@ -114,7 +105,7 @@ class PlannedChangeTest {
         node(successor).runShortOfSpace(2 * SETTLE_MS);
         begin(kind);
 
-        assertHandedOver(kind, third);
+        assertHandedOver(third);
     }
 
     @ParameterizedTest
@@ -124,28 +115,28 @@ class PlannedChangeTest {
         node(third).runShortOfSpace(2 * SETTLE_MS);
         begin(kind);
 
-        assertHandedOver(kind, successor);
+        assertHandedOver(successor);
     }
 
     @ParameterizedTest
-    @EnumSource(names = "ELECTION", mode = EnumSource.Mode.EXCLUDE)
-    void aSuccessorWithASlowDiskIsPassedOver(Kind kind) {
+    @EnumSource
+    void aSuccessorWithASlowDiskLosesNoRecord(Kind kind) {
         slowDownSuccessor();
         begin(kind);
 
-        assertHandedOver(kind, third);
+        assertHandedOver(successor);
     }
 
-    @Test
-    void aPreferredReplicaWithASlowDiskIsNotElected() {
+    @ParameterizedTest
+    @EnumSource
+    void theCheckFailsIfTheLeaderRespondsAtOnce(Kind kind) {
+        world.switchOff(Safeguard.WAIT_FOR_ISR);
         slowDownSuccessor();
-        begin(Kind.ELECTION);
-        world.pass(SETTLE_MS);
+        begin(kind);
 
-        assertThat(leaderOf(MOVED)).isEqualTo(leader);
-        assertThat(world.counters().situations())
-                .contains(Situation.SUCCESSOR_LAGS)
-                .doesNotContain(Situation.HOLD_EXPIRED);
+        assertThatThrownBy(() -> assertHandedOver(successor))
+                .isInstanceOf(SimWorld.Violation.class)
+                .hasMessageEndingWith("which was written with acks=1");
     }
 
     @Test
@@ -190,32 +181,21 @@ class PlannedChangeTest {
     }
 
     @Test
-    void aChangeThatIsNoLongerWantedEndsItsHold() {
+    void aChangeThatIsNoLongerWantedIsDropped() {
         beginAndFreezeLeader(Kind.MAINTENANCE);
         world.zooKeeper()
                 .writeByHand(List.of(Op.setData(BrokerMarksZnode.PATH, BrokerMarksZnode.encode(BrokerMarks.NONE), -1)));
         world.pass(200);
         node(leader).process().resume();
 
-        await(FAILOVER_MS, () -> !isHeld());
+        world.pass(SETTLE_MS);
         assertThat(leaderOf(MOVED)).isEqualTo(leader);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void writesResumeWithinTheLimitIfTheControllerDies(Kind kind) {
-        begin(kind);
-        await(SETTLE_MS, this::isHeld);
-        long written = acksOneRecords(leader);
-
-        controller.kill();
-
-        await(3_000 + FAILOVER_MS, () -> acksOneRecords(leaderOf(MOVED)) > written);
     }
 
     private void slowDownSuccessor() {
         node(successor).slowDownDisk(3 * SETTLE_MS);
-        await(SETTLE_MS, () -> acksOneRecords(leader) > acksOneRecords(successor));
+        world.pass(FAILOVER_MS);
+        assertThat(records(leader)).isGreaterThan(records(successor));
     }
 
     private void begin(Kind kind) {
@@ -237,20 +217,19 @@ class PlannedChangeTest {
         }
     }
 
-    /** Freezes the leader after its first response, which finds the successor behind. */
+    /** Freezes the leader after its first response, which says that the successor has yet to fetch. */
     private void beginAndFreezeLeader(Kind kind) {
+        node(successor).slowDownDisk(SETTLE_MS);
+        node(leader).broker().replicas().get(MOVED).fetchedOffsets.clear();
         begin(kind);
-        await(SETTLE_MS, this::isHeld);
+        await(SETTLE_MS, this::wasAsked);
         node(leader).process().pause();
+        node(successor).slowDownDisk(0);
     }
 
-    private void assertHandedOver(Kind kind, int expected) {
+    private void assertHandedOver(int expected) {
         await(SETTLE_MS, () -> leads(expected, MOVED));
-        world.pass(3_000);
-        assertThat(world.counters().situations())
-                .contains(kind.withoutLoss)
-                .doesNotContain(
-                        Situation.LOSS_WITHOUT_REPORT, Situation.LOSS_AFTER_LIMIT_OF_HOLD, Situation.HOLD_EXPIRED);
+        world.pass(SETTLE_MS);
     }
 
     private void reassign(Replicas target) {
@@ -275,14 +254,12 @@ class PlannedChangeTest {
                 .isTrue();
     }
 
-    private boolean isHeld() {
-        return node(leader).broker().replicas().get(MOVED).hold.isPresent();
+    private boolean wasAsked() {
+        return node(leader).broker().wasAskedSince(0);
     }
 
-    private long acksOneRecords(int broker) {
-        return node(broker).usableLog(MOVED).orElseThrow().records().stream()
-                .filter(SimProducers::hasAcksOne)
-                .count();
+    private int records(int broker) {
+        return node(broker).usableLog(MOVED).orElseThrow().records().size();
     }
 
     private boolean leads(int broker, PartitionId partition) {

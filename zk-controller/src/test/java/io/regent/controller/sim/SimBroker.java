@@ -4,6 +4,7 @@ import io.regent.controller.link.transport.BrokerResponse;
 import io.regent.controller.link.transport.HandoverTags;
 import io.regent.controller.link.transport.SuspectedBrokersTag;
 import io.regent.controller.port.HandoverQuestion;
+import io.regent.controller.port.HandoverQuestion.Readiness;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
 import io.regent.controller.sim.check.SafetyChecks;
 import io.regent.metadata.KnownBrokers;
@@ -65,7 +66,6 @@ public final class SimBroker {
 
     private final SimNode node;
     private final SimWorld world;
-    private final SimHolds holds;
     private final SafetyChecks safetyChecks;
     private final BrokerSafetyChecks brokerWitness;
     private final Map<PartitionId, SimDisk.Stored> disk;
@@ -75,6 +75,7 @@ public final class SimBroker {
     private int controller = NOBODY;
     private int controllerEpoch;
     private boolean hasReceivedLeaderAndIsr;
+    private long askedMs = Long.MIN_VALUE;
 
     /** A replica on this broker: it leads, follows, or waits for a LeaderAndIsr with a live leader. */
     public static final class Replica {
@@ -109,9 +110,6 @@ public final class SimBroker {
         /** Whether the replica has led in this process, or has had all records of a leader. */
         public boolean hasCaughtUp;
 
-        /** The offset after the last record that may have been written with acks=1, also to an earlier leader. */
-        int acksOneEnd;
-
         /** How far each follower has fetched in this leader epoch. */
         final Map<Integer, Integer> fetchedOffsets = new HashMap<>();
 
@@ -122,7 +120,7 @@ public final class SimBroker {
 
         long epochStartMs;
 
-        Optional<SimHolds.Hold> hold = Optional.empty();
+        SimAcksOne acksOne = new SimAcksOne();
 
         Replica(Uuid topicId, SimLog log) {
             this.topicId = topicId;
@@ -133,16 +131,11 @@ public final class SimBroker {
         public Replicas maximalIsr() {
             return isr.union(requestedIsr);
         }
-
-        public boolean hasExpiredHold(long nowMs) {
-            return hold.filter(each -> nowMs >= each.untilMs()).isPresent();
-        }
     }
 
     SimBroker(SimNode node, SimWorld world, SimDisk disk) {
         this.node = node;
         this.world = world;
-        this.holds = new SimHolds(world, node);
         this.safetyChecks = world.safetyChecks();
         this.brokerWitness = world.brokerSafetyChecks();
         this.disk = disk.stored();
@@ -156,8 +149,9 @@ public final class SimBroker {
         return metadata;
     }
 
-    SimHolds holds() {
-        return holds;
+    /** Whether a controller has asked this broker about a successor since then. */
+    boolean wasAskedSince(long sinceMs) {
+        return askedMs >= sinceMs;
     }
 
     public Set<Integer> liveBrokers() {
@@ -327,17 +321,19 @@ public final class SimBroker {
                 noteLeavers(state, replica, suspected);
             }
             if (state.leaderEpoch() > replica.leaderEpoch) {
-                holds.end(partition, replica);
+                if (replica.leader != state.leader() || state.leaderEpoch() > replica.leaderEpoch + 1) {
+                    replica.acksOne = new SimAcksOne();
+                }
                 replica.fetchedOffsets.clear();
                 replica.caughtUpMs.clear();
                 replica.epochStartMs = world.clock().nowMs();
-                replica.acksOneEnd = replica.log.records().size();
             }
             apply(state, replica);
         }
         if (state.leader() == node.id()) {
             replica.hasCaughtUp = true;
             world.recordChecks().leads(partition, node.id(), replica);
+            world.acksOneChecks().leads(partition, node.id(), replica);
         }
         return Errors.NONE;
     }
@@ -395,7 +391,8 @@ public final class SimBroker {
     private StopReplicaResponse stopReplica(StopReplicaRequest request, Errors error) {
         Optional<HandoverQuestion> question = HandoverTags.questionIn(request);
         if (error == Errors.NONE && question.isPresent() && node.knowsHandovers()) {
-            return holds.respond(question.get());
+            askedMs = world.clock().nowMs();
+            return HandoverTags.response(question.get(), this::readiness);
         }
         StopReplicaResponseData data = new StopReplicaResponseData().setErrorCode(error.code());
         if (error == Errors.NONE) {
@@ -407,6 +404,27 @@ public final class SimBroker {
                                     .setErrorCode(stop(partition, state).code())));
         }
         return new StopReplicaResponse(data);
+    }
+
+    /** Models the broker's {@code Successions}. */
+    private Readiness readiness(PartitionId partition, HandoverQuestion.Successor successor) {
+        Replica led = replicas.get(partition);
+        if (led == null || led.leaderEpoch < successor.leaderEpoch()) {
+            return Readiness.BEHIND;
+        }
+        if (led.leaderEpoch > successor.leaderEpoch() || led.leader != node.id()) {
+            return Readiness.NOT_LEADER;
+        }
+        int id = successor.brokerId();
+        if (!successor.isLastChoice() && world.nodes().get(id).isShortOfSpace()) {
+            world.counters().reach(Situation.SUCCESSOR_UNFIT);
+            return Readiness.UNFIT;
+        }
+        boolean lags =
+                world.clock().nowMs() - led.caughtUpMs.getOrDefault(id, led.epochStartMs) > HandoverQuestion.LAG_MS;
+        return successor.isLastChoice() || led.fetchedOffsets.containsKey(id) || lags
+                ? Readiness.READY
+                : Readiness.BEHIND;
     }
 
     private Errors stop(TopicPartition topicPartition, StopReplicaPartitionState state) {

@@ -54,7 +54,6 @@ public final class SimController {
     private final ControllerMetrics metrics = new ControllerMetrics();
     private final ControllerLoop loop;
     private final SimPeers peers;
-    private final AskedQuestions questions;
     private final TermHistory history = new TermHistory(0);
 
     /** The latest times at which the node was running and connected. Together they cover {@link #REACTION_MS}. */
@@ -69,7 +68,6 @@ public final class SimController {
         this.session = node.session();
         connectedMs.add(world.clock().nowMs());
         this.peers = new SimPeers(world, node);
-        this.questions = new AskedQuestions(world.clock());
         this.preferred = new BrokerRegistrar(session, RegentNodeZnodes.PREFERRED, epoch -> {});
         this.store = new ZkStore(session, node.id(), registrar::isRegistered, world::nextTopicId);
         if (world.isOfThisRelease(node.id())) {
@@ -106,7 +104,7 @@ public final class SimController {
                 false);
         this.loop = new ControllerLoop(
                 settings,
-                new LoopPorts(store, questions.observe(channels), peers, new SimThread(process, world::failed)),
+                new LoopPorts(store, channels, peers, new SimThread(process, world::failed)),
                 metrics,
                 history,
                 this::wakeUp,
@@ -119,10 +117,6 @@ public final class SimController {
 
     ControllerLoop loop() {
         return loop;
-    }
-
-    public AskedQuestions questions() {
-        return questions;
     }
 
     public SimPeers peers() {

@@ -33,6 +33,11 @@ final class SimEarlyLeavers {
         leftMs.keySet().removeIf(isr::contains);
     }
 
+    /** Notes the members that the leader removes for the sake of writes with acks=1. */
+    void add(Replicas members, long nowMs) {
+        members.stream().forEach(id -> leftMs.putIfAbsent(id, nowMs));
+    }
+
     /** Whether Kafka would wait for a follower for which this leader does not. */
     boolean requireFlush(SimBroker.Replica led, UnreliablePeers peers, long nowMs) {
         return led.replicas.without(led.maximalIsr()).stream()

@@ -53,10 +53,6 @@ public final class SimProducers {
         return true;
     }
 
-    public static boolean hasAcksOne(int record) {
-        return record % 2 == 1;
-    }
-
     /** The leader acknowledges all records of its log with acks=all, a repeated one as a duplicate. */
     void acknowledged(PartitionId partition, SimBroker.Replica led) {
         Integer awaited = unacknowledged.get(partition);

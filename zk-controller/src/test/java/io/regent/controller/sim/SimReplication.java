@@ -72,21 +72,39 @@ final class SimReplication {
                 replica.replicas.filter(other -> other == node.id() || world.fetch(node, other, partition, replica));
         Replicas inSync =
                 fetching.filter(id -> id == node.id() || !world.nodes().get(id).hasSlowDisk());
-        if (inSync.containsAll(replica.isr.union(replica.requestedIsr))) {
-            commit(partition, replica);
+        long nowMs = world.clock().nowMs();
+        replica.acksOne.failExpired(nowMs);
+        if (inSync.containsAll(replica.maximalIsr())) {
+            world.acksOneChecks().replicated(partition, node.id(), replica);
+            acknowledgeAcksOne(partition, replica, Replicas.NONE);
+            if (!replica.acksOne.awaitsSecondCopy(replica.isr, nowMs)) {
+                commit(partition, replica);
+            }
+        } else if (replica.acksOne.lacksController(replica, nowMs)) {
+            Replicas members = replica.maximalIsr().filter(fetching::contains);
+            if (members.size() > 1 && inSync.containsAll(members)) {
+                acknowledgeAcksOne(partition, replica, replica.maximalIsr().without(members));
+            }
         }
         if (node.acceptsWrites(partition, replica)) {
             world.producers().writeTo(partition, replica);
-            broker.holds().write(partition, replica);
+            writeWithAcksOne(partition, replica);
             world.acknowledgedByLeaderOnly(node, partition, replica);
+        } else {
+            replica.acksOne.failAll();
         }
         boolean recovers = replica.recovery == LeaderRecovery.RECOVERING;
-        Replicas wanted = fetching.filter(
-                id -> replica.isr.contains(id) || (inSync.contains(id) && !keepsOut(id, replica, inSync)));
+        Replicas overdue = replica.acksOne.isOverdue(nowMs) ? replica.isr.without(inSync) : Replicas.NONE;
+        Replicas wanted = fetching.without(overdue)
+                .filter(id -> replica.isr.contains(id) || (inSync.contains(id) && !keepsOut(id, replica, inSync)));
         boolean isAsIs = wanted.size() == replica.isr.size() && wanted.containsAll(replica.isr);
         if (replica.requestedIsr.isEmpty() && (!isAsIs || recovers)) {
             replica.requestedIsr = recovers ? replica.isr : wanted;
             replica.requestedEpochs = node.role().isKafka() ? Map.of() : brokerEpochs(replica.requestedIsr);
+            replica.acksOne.proposed(nowMs);
+            if (!recovers && !overdue.isEmpty()) {
+                removesForAcksOne(partition, replica, overdue);
+            }
         }
         if (!replica.requestedIsr.isEmpty() && !replica.inFlight && !replica.refused) {
             if (node.rules().writesIsrItself()) {
@@ -94,6 +112,36 @@ final class SimReplication {
             } else {
                 alter(partition, replica);
             }
+        }
+    }
+
+    /** A leader that runs Kafka responds at once, and promises nothing. */
+    private void writeWithAcksOne(PartitionId partition, SimBroker.Replica replica) {
+        if (world.producers().writeWithAcksOne(replica) && !node.role().isKafka()) {
+            replica.acksOne.appended(
+                    replica.log.records().size() - 1, world.clock().nowMs());
+            if (!world.has(Safeguard.WAIT_FOR_ISR)) {
+                acknowledgeAcksOne(partition, replica, Replicas.NONE);
+            }
+        }
+    }
+
+    /** Waits neither for {@code min.insync.replicas} nor for a flush. */
+    private void acknowledgeAcksOne(PartitionId partition, SimBroker.Replica replica, Replicas leftOut) {
+        replica.acksOne.acknowledge().ifPresent(offset -> {
+            world.acksOneChecks().acknowledged(partition, node.id(), replica, offset, leftOut);
+            if (!leftOut.isEmpty()) {
+                world.counters().reach(Situation.ACKS_ONE_WITHOUT_CONTROLLER);
+            }
+        });
+    }
+
+    private void removesForAcksOne(PartitionId partition, SimBroker.Replica replica, Replicas overdue) {
+        world.counters().reach(Situation.REMOVED_FOR_ACKS_ONE);
+        replica.earlyLeavers.add(overdue, world.clock().nowMs());
+        overdue.stream().forEach(id -> world.diskChecks().removedForAcksOne(partition, id, replica.leaderEpoch));
+        if (replica.requestedIsr.size() == 1) {
+            replica.acksOne.lastFollowerLeaves(world.clock().nowMs());
         }
     }
 

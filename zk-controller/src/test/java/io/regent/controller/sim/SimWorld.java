@@ -7,10 +7,10 @@ import io.regent.controller.core.event.Event;
 import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.search.BrokerRules;
+import io.regent.controller.sim.check.AcksOneChecks;
 import io.regent.controller.sim.check.BrokerSafetyChecks;
 import io.regent.controller.sim.check.DiskChecks;
 import io.regent.controller.sim.check.ElectionChecks;
-import io.regent.controller.sim.check.HandoverChecks;
 import io.regent.controller.sim.check.MaintenanceChecks;
 import io.regent.controller.sim.check.MoveChecks;
 import io.regent.controller.sim.check.RecordChecks;
@@ -73,7 +73,7 @@ public final class SimWorld implements AutoCloseable {
     private final RecordChecks recordChecks;
     private final DiskChecks diskChecks;
     private final ElectionChecks electionChecks;
-    private final HandoverChecks handoverChecks;
+    private final AcksOneChecks acksOneChecks;
     private final Suspicions suspicions;
     private final int minIsr;
     private final SimCounters counters = new SimCounters(this);
@@ -157,7 +157,7 @@ public final class SimWorld implements AutoCloseable {
         this.diskChecks = new DiskChecks(this);
         this.recordChecks = new RecordChecks(this);
         this.electionChecks = new ElectionChecks(this);
-        this.handoverChecks = new HandoverChecks(this);
+        this.acksOneChecks = new AcksOneChecks(this);
         this.suspicions = new Suspicions(clock);
         this.moveChecks = new MoveChecks(this);
         this.network = new SimNetwork(clock);
@@ -168,7 +168,7 @@ public final class SimWorld implements AutoCloseable {
         zooKeeper.observe(suspicions::agreed);
         zooKeeper.observe(electionChecks::agreed);
         zooKeeper.observe(recordChecks::agreed);
-        zooKeeper.observe(handoverChecks::agreed);
+        zooKeeper.observe(acksOneChecks::agreed);
         zooKeeper.observe(counters::agreed);
         zooKeeper.observe(throttleChecks::agreed);
         zooKeeper.observe(moveChecks::agreed);
@@ -298,8 +298,8 @@ public final class SimWorld implements AutoCloseable {
         safeguards.remove(safeguard);
     }
 
-    HandoverChecks handoverChecks() {
-        return handoverChecks;
+    public AcksOneChecks acksOneChecks() {
+        return acksOneChecks;
     }
 
     public ElectionChecks electionChecks() {
@@ -484,7 +484,7 @@ public final class SimWorld implements AutoCloseable {
         return follows;
     }
 
-    /** A leader acknowledges a record to a client with acks=1. */
+    /** A leader takes a record from a client that does not wait for the followers. */
     void acknowledgedByLeaderOnly(SimNode leader, PartitionId partition, SimBroker.Replica led) {
         boolean isOld = safetyChecks.isDeposed(leader.id(), leader.brokerEpoch(), led.topicId, partition)
                 && activeController()

@@ -42,8 +42,8 @@ public final class DiskChecks {
 
     private record Key(Uuid topicId, int partition) {}
 
-    /** A follower that a verdict has taken out of the ISR in this leader epoch, while it had this session. */
-    private record Leaver(int leaderEpoch, long session, long leftMs) {}
+    /** A follower that has left the ISR early in the first of these leader epochs, while it had this session. */
+    private record Leaver(int leaderEpoch, int lastLeaderEpoch, long session, long leftMs) {}
 
     private static final class Promise {
         List<Integer> records = List.of();
@@ -62,11 +62,27 @@ public final class DiskChecks {
         this.znodes = world.safetyChecks();
     }
 
+    /** A verdict has taken a follower out of the ISR. */
     void leftEarly(PartitionId partition, int follower, int leaderEpoch) {
+        left(partition, follower, leaderEpoch, Integer.MAX_VALUE);
+    }
+
+    /** A leader removes a follower for the sake of writes with acks=1. No later leader learns the reason. */
+    public void removedForAcksOne(PartitionId partition, int follower, int leaderEpoch) {
+        left(partition, follower, leaderEpoch, leaderEpoch);
+    }
+
+    private void left(PartitionId partition, int follower, int leaderEpoch, int lastLeaderEpoch) {
         long session = world.nodes().get(follower).registeredSession();
         promise(partition)
                 .leavers
-                .put(follower, new Leaver(leaderEpoch, session, world.clock().nowMs()));
+                .put(
+                        follower,
+                        new Leaver(
+                                leaderEpoch,
+                                lastLeaderEpoch,
+                                session,
+                                world.clock().nowMs()));
     }
 
     /** The controller cannot judge this broker's log. */
@@ -105,6 +121,7 @@ public final class DiskChecks {
         boolean isBack = leader.leaderEpoch >= leaver.leaderEpoch()
                 && leader.maximalIsr().contains(follower);
         return !isBack
+                && leader.leaderEpoch <= leaver.lastLeaderEpoch()
                 && znodes.assignment(partition).replicas().contains(follower)
                 && world.zooKeeper().isAlive(leaver.session())
                 && world.nodes().get(follower).registeredSession() == leaver.session()

@@ -86,6 +86,7 @@ public final class RecordChecks {
 
     /** This broker is dead, and has lost the ends of its logs or all of them. */
     public void logsWereDamaged(SimNode broker, boolean hasNewStorageId) {
+        world.acksOneChecks().logsWereDamaged(broker);
         if (!hasNewStorageId || broker.role().isKafka()) {
             world.diskChecks().damagedUnnoticed(broker);
         }

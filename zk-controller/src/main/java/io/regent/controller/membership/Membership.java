@@ -22,7 +22,7 @@ import java.util.Set;
  *   any state       to alive           when the node responds
  *
  * SilentNodes, from the witnesses' reports in ZooKeeper:
- *   alive           to suspected       when most witnesses report it, and it cannot acknowledge writes any more
+ *   alive           to suspected       when most witnesses report it, and it fences itself or hangs
  *   alive           to unreachable     when most witnesses report it, but it may still serve clients
  *   unreachable     to suspected       when most witnesses find that it hangs
  *   any state       to alive           when a witness withdraws its report, and no majority is left
@@ -39,7 +39,7 @@ public final class Membership {
     /** @param isObserver whether the verdicts are only recorded. The reports of other observers then count too */
     public Membership(NodeSettings settings, boolean decidesAlone, boolean isObserver) {
         this.isObserver = isObserver;
-        this.peers = new Peers(settings.nodeId());
+        this.peers = new Peers(settings.nodeId(), settings.unsafeFailover());
         this.deaths = new DeathReports(decidesAlone);
         this.silentNodes = new SilentNodes(settings);
     }

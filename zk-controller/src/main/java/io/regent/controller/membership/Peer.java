@@ -100,6 +100,13 @@ record Peer(
         return death.isPresent() || standing().isSuspected();
     }
 
+    /** Whether closed connections prove the death of the registered process. */
+    boolean hasExited() {
+        return currentDeath()
+                .filter(found -> found.dead().sign() == PeerWatch.Sign.CLOSED_CONNECTIONS)
+                .isPresent();
+    }
+
     /** The death, unless the node has registered again since. */
     Optional<Death> currentDeath() {
         return death.filter(found -> found.dead().brokerEpoch() == registration.epoch());

@@ -8,10 +8,10 @@ enum Standing {
     UNREACHABLE_THEN_SUSPECTED;
 
     /** The next standing of a node that the witnesses report. */
-    Standing reported(boolean mayLoseLeaders) {
+    Standing reported(boolean mayBeSuspected) {
         return switch (this) {
-            case HEARD -> mayLoseLeaders ? SUSPECTED : UNREACHABLE;
-            case UNREACHABLE -> mayLoseLeaders ? UNREACHABLE_THEN_SUSPECTED : this;
+            case HEARD -> mayBeSuspected ? SUSPECTED : UNREACHABLE;
+            case UNREACHABLE -> mayBeSuspected ? UNREACHABLE_THEN_SUSPECTED : this;
             case SUSPECTED, UNREACHABLE_THEN_SUSPECTED -> this;
         };
     }

@@ -119,8 +119,8 @@ public interface BrokerLink extends AutoCloseable {
 
     /**
      * Sends a question to a leader, after the announcements that are queued for it, and without delaying later ones.
-     * Questions to one broker keep their order. Each that names a successor is followed by at most one
-     * {@link LinkEvent.LeaderReported} with its id, which is empty if the broker has no connection or refuses.
+     * Questions to one broker keep their order. Each is followed by at most one {@link LinkEvent.LeaderReported} with
+     * its id, which is empty if the broker has no connection or refuses.
      */
     default void askLeader(Term term, int brokerId, long questionId, HandoverQuestion question) {}
 

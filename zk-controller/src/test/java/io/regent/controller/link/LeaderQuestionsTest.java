@@ -35,8 +35,8 @@ class LeaderQuestionsTest {
     private static final BrokerRegistration BROKER = KAFKA.withTag(new RegistrationTag(100));
     private static final PartitionId A = new PartitionId("a", 0);
     private static final PartitionId B = new PartitionId("b", 3);
-    private static final HandoverQuestion QUESTION = new HandoverQuestion(
-            new TreeMap<>(Map.of(A, new Successor(4, 2, false), B, new Successor(6, 3, true))));
+    private static final HandoverQuestion QUESTION =
+            new HandoverQuestion(new TreeMap<>(Map.of(A, new Successor(4, 2, false), B, new Successor(6, 3, true))));
 
     private final FakeTransport network = new FakeTransport();
     private final List<Map<PartitionId, Readiness>> reports = new ArrayList<>();

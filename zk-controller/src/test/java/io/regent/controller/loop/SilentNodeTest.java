@@ -251,7 +251,7 @@ class SilentNodeTest extends PeerFixture {
     }
 
     @Test
-    void aKafkaBrokerBehindACutKeepsItsLeadersUntilMostFindThatItHangs() {
+    void aKafkaBrokerBehindACutIsSuspectedOnlyWhenMostFindThatItHangs() {
         becomeActive();
         cutOff(3);
         deliver(observed(1, 2, 3, 4, 5));
@@ -274,7 +274,37 @@ class SilentNodeTest extends PeerFixture {
     }
 
     @Test
-    void withUnsafeFailoverAKafkaBrokerBehindACutIsSuspected() {
+    void aKafkaBrokerThatHangsKeepsItsLeadersUntilItIsKilled() {
+        becomeActive();
+        reported(3, 2, 4, 5);
+        assertThat(lastObserved().rollCall().keepLeaders()).containsExactly(3);
+
+        peers.die(3, epochOf(3));
+        run();
+        assertThat(lastObserved().rollCall().dead()).containsExactly(3);
+        assertThat(lastObserved().rollCall().keepLeaders()).isEmpty();
+    }
+
+    @Test
+    void aKafkaBrokerThatMissesTheHeartbeatsOfThisNodeKeepsItsLeaders() {
+        becomeActive();
+        peers.hang(3, epochOf(3));
+        run();
+        assertThat(suspected()).containsExactly(3);
+        assertThat(lastObserved().rollCall().keepLeaders()).containsExactly(3);
+    }
+
+    @Test
+    void aSilentRegentBrokerLosesItsLeaders() {
+        becomeActive();
+        registerRegentBroker3(epochOf(3));
+        reported(3, 2, 4, 5);
+        assertThat(suspected()).containsExactly(3);
+        assertThat(lastObserved().rollCall().keepLeaders()).isEmpty();
+    }
+
+    @Test
+    void withUnsafeFailoverAKafkaBrokerBehindACutLosesItsLeaders() {
         start(
                 new NodeSettings(1, Candidacy.ORDINARY, false, TestSettings.DEFAULTS, false, 300_000, true, false),
                 term -> core);
@@ -282,6 +312,7 @@ class SilentNodeTest extends PeerFixture {
         becomeActive();
         cutOff(3);
         assertThat(suspected()).containsExactly(3);
+        assertThat(lastObserved().rollCall().keepLeaders()).isEmpty();
     }
 
     @Test

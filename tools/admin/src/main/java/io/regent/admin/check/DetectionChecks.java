@@ -130,7 +130,8 @@ final class DetectionChecks {
                     "Apache Kafka's controller waits for sessions: set " + RegentConfigs.CONTROLLER_PREFERRED_CONFIG
                             + "=true on a Regent node.");
         }
-        if (death == Death.LOST && kafkaBrokers.contains(id) && !config.unsafeFailoverEnable()) {
+        // A Kafka broker that hangs may be suspected sooner, but it keeps what it leads.
+        if (death != Death.KILLED && kafkaBrokers.contains(id) && !config.unsafeFailoverEnable()) {
             return bySession(
                     id,
                     "Replace them by Regent's brokers, or lower their " + SESSION_TIMEOUT + "; "

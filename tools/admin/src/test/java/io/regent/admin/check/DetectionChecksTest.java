@@ -49,6 +49,7 @@ class DetectionChecksTest {
     @Test
     void aSingleNodeNoticesOnlyKilledBrokers() {
         given.kafka(2, Map.of());
+        given.with("regent.failure.unsafe.failover.enable", "true");
 
         assertThat(finding("broker-killed", 1).message()).contains("closed connections", " 10 ms");
         assertThat(finding("broker-hang", 1).message()).contains(SESSION, "6000 ms");
@@ -60,6 +61,7 @@ class DetectionChecksTest {
     @Test
     void twoNodesVoteOnBrokersButNeedAThirdForEachOther() {
         given.controller(101);
+        given.with("regent.failure.unsafe.failover.enable", "true");
 
         assertThat(finding("broker-hang", 1).message()).contains("vote", "2500 ms");
         assertThat(ofController("killed").message()).contains("closed connections");
@@ -68,13 +70,19 @@ class DetectionChecksTest {
     }
 
     @Test
-    void threeNodesNoticeAllButTheLostHostOfAKafkaBroker() {
+    void threeNodesNoticeAllButTheSilenceOfAKafkaBroker() {
         given.controller(101).regent(2, Map.of());
 
-        assertThat(List.of(ofController("hang"), ofController("lost"), finding("broker-lost", 2)))
+        assertThat(List.of(
+                        ofController("hang"),
+                        ofController("lost"),
+                        finding("broker-hang", 2),
+                        finding("broker-lost", 2)))
                 .allMatch(each ->
                         each.message().contains("2500 ms") && each.remedy().isEmpty());
         assertThat(finding("broker-lost", 1).message()).contains(SESSION);
+        assertThat(finding("broker-hang", 1).message()).contains(SESSION);
+        assertThat(finding("broker-hang", 1).remedy()).contains("unsafe.failover.enable");
 
         given.with("regent.failure.unsafe.failover.enable", "true");
         assertThat(finding("broker-lost", 1).message()).contains("vote");
@@ -83,7 +91,9 @@ class DetectionChecksTest {
     @Test
     void oneNodeNoticesAHangWithTheHeartbeatTimeout() {
         given.with("regent.failure.heartbeat.timeout.ms", "1000");
+        assertThat(finding("broker-hang", 1).message()).contains(SESSION);
 
+        given.with("regent.failure.unsafe.failover.enable", "true");
         assertThat(finding("broker-hang", 1).message()).contains("heartbeats", "1250 ms");
         assertThat(ofController("hang").message()).contains(SESSION);
     }

@@ -255,6 +255,8 @@ class IncidentHeadlineTest {
         stopWithController(List.of());
         // The successor ends the handover, and goes before it can store anything more.
         pass(12_000);
+        // A lost response would let the leader serve for longer than SHUTDOWN_MS.
+        world.network().setLossy(false);
         if (isKilled) {
             leader.kill();
         } else {

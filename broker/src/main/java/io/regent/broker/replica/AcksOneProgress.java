@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * How far a leader acknowledges writes with {@code acks=1}, and for how long they wait. Any thread may call it.
  *
- * <p>Regent replaces a leader sooner than Kafka does, and would lose whatever only that leader has. So these rules hold:
+ * <p>Regent replaces a leader sooner than Kafka does, and would lose whatever only that leader has. So these rules
+ * hold:
  *
  * <ol>
  *   <li>A write is acknowledged when every member of the ISR has it. Unlike the high watermark, that {@link #end} waits
@@ -64,11 +65,13 @@ final class AcksOneProgress {
     /**
      * Returns for how long a write waits for a follower, by rule 2.
      *
-     * @param isStarting whether the follower seems healthy, but has yet to fetch in this leader epoch. After a failover,
-     *     it first has to change its role in all partitions
+     * @param isStarting whether the follower seems healthy, but has yet to fetch in this leader epoch. After a
+     *     failover, it first has to change its role in all partitions
      */
     long limitMs(boolean isStarting, int partitions) {
-        return isStarting ? Math.max(waitMs, Math.min(waitMs + partitions * START_MS_PER_PARTITION, sessionMs)) : waitMs;
+        return isStarting
+                ? Math.max(waitMs, Math.min(waitMs + partitions * START_MS_PER_PARTITION, sessionMs))
+                : waitMs;
     }
 
     /** Whether a write has waited for so long that rules 2 and 4 have had their time. */

@@ -59,7 +59,8 @@ public record WriteObstacles(
         SHORT_OF_SPACE("writes-lack-space", "the leader or too many of its followers are short of disk space"),
         UNCONFIRMED_TIME("writes-lack-time", "the records get its time of day, which no other machine has confirmed"),
         UNREACHED_MEMBER("follower-unreachable", "it waits for a member of the ISR that is suspected or cut off"),
-        NO_SECOND_COPY("follower-unreachable", "it waits for the return of its last follower, which has stopped fetching");
+        NO_SECOND_COPY(
+                "follower-unreachable", "it waits for the return of its last follower, which has stopped fetching");
 
         private final String code;
         private final String reason;

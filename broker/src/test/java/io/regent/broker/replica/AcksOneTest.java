@@ -5,6 +5,7 @@ import static io.regent.broker.replica.control.TestBroker.SESSION_MS;
 import static io.regent.broker.replica.control.TestRecords.follow;
 import static io.regent.broker.replica.control.TestRecords.produce;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.controller.status.UnreliablePeers;
 import java.nio.file.Path;
@@ -36,7 +37,9 @@ class AcksOneTest {
         broker.unreliablePeers = new UnreliablePeers(Set.of(), Set.of(), Set.of(), ALL);
     }
 
-    /** Leads, after an epoch with all replicas. The members fetch, and a follower outside the ISR has stopped cleanly. */
+    /**
+     * Leads, after an epoch with all replicas. The members fetch, and a follower outside the ISR has stopped cleanly.
+     */
     private void lead(Integer... isr) {
         broker.lead(4, 1, 2, 3);
         partition = broker.lead(5, isr);

@@ -18,7 +18,8 @@ class WriteCompletionTest {
     void waitsUntilTheHighWatermarkHasPassedTheRecords() {
         assertThat(result(new CommitProgress(LEADER_EPOCH, END_OFFSET - 1, END_OFFSET - 1, 2, 2)))
                 .isEmpty();
-        assertThat(result(new CommitProgress(LEADER_EPOCH, END_OFFSET, END_OFFSET, 2, 2))).contains(Errors.NONE);
+        assertThat(result(new CommitProgress(LEADER_EPOCH, END_OFFSET, END_OFFSET, 2, 2)))
+                .contains(Errors.NONE);
     }
 
     @Test
@@ -36,7 +37,9 @@ class WriteCompletionTest {
     @Test
     void succeedsAfterAReelectionOfTheSameLeader() {
         assertThat(WriteCompletion.result(
-                        END_OFFSET, LEADER_EPOCH, Optional.of(new CommitProgress(LEADER_EPOCH - 1, END_OFFSET, END_OFFSET, 2, 2))))
+                        END_OFFSET,
+                        LEADER_EPOCH,
+                        Optional.of(new CommitProgress(LEADER_EPOCH - 1, END_OFFSET, END_OFFSET, 2, 2))))
                 .contains(Errors.NONE);
     }
 

@@ -5,6 +5,7 @@ import static io.regent.controller.port.HandoverQuestion.Readiness.NOT_LEADER;
 import static io.regent.controller.port.HandoverQuestion.Readiness.READY;
 import static io.regent.controller.port.HandoverQuestion.Readiness.UNFIT;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.regent.broker.replica.Partition;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.link.transport.HandoverTags;
@@ -88,7 +89,8 @@ class SuccessionsTest {
 
     private Readiness ask(int leaderEpoch, boolean isLastChoice) {
         HandoverQuestion question = question(leaderEpoch, isLastChoice);
-        return HandoverTags.reportIn(broker.replicas.stopReplica(request(question)).join(), question)
+        return HandoverTags.reportIn(
+                        broker.replicas.stopReplica(request(question)).join(), question)
                 .get(ID);
     }
 

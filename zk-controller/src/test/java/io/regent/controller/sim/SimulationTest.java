@@ -17,7 +17,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -44,9 +43,6 @@ class SimulationTest {
     /** This many seeds are enough to reach each of the rare situations. */
     private static final int THOROUGH_SEEDS = 40;
 
-    /** In this seed, a delayed UpdateMetadata overwrites a newer one. The package comment describes that race. */
-    private static final long SEED_OF_KNOWN_RACE = 36;
-
     private static final long FIRST_SEED = Seeds.first(1);
     private static final int TRACE_TAIL = 60;
 
@@ -64,26 +60,21 @@ class SimulationTest {
 
     @Test
     void noSeedViolatesASafetyCheck() throws Exception {
-        simulate(LongStream.range(FIRST_SEED, FIRST_SEED + Seeds.count(FIRST_LEVEL_SEEDS))
-                .toArray());
+        simulate(FIRST_SEED, Seeds.count(FIRST_LEVEL_SEEDS));
     }
 
     @Tag("thorough")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     @Test
     void furtherSeedsReachEveryRareSituationAndViolateNoCheck() throws Exception {
-        simulate(LongStream.iterate(FIRST_LEVEL_SEEDS + 1, seed -> seed + 1)
-                .filter(seed -> seed != SEED_OF_KNOWN_RACE)
-                .limit(THOROUGH_SEEDS)
-                .toArray());
+        simulate(FIRST_LEVEL_SEEDS + 1, THOROUGH_SEEDS);
     }
 
-    private static void simulate(long[] seeds) throws Exception {
-        int count = seeds.length;
+    private static void simulate(long firstSeed, int count) throws Exception {
         List<Simulation.Result> results = new ArrayList<>();
         for (Consumer<SimWorld> history : List.<Consumer<SimWorld>>of(
                 Simulation::lastingCut, Simulation::disturbedHandovers, Simulation::randomEvents)) {
-            List<Simulation.Result> ofHistory = runAll(history, seeds);
+            List<Simulation.Result> ofHistory = runAll(history, firstSeed, count);
             assertAllAreWell(history, ofHistory);
             results.addAll(ofHistory);
         }
@@ -91,7 +82,7 @@ class SimulationTest {
         SimCounters.Counts counts = results.stream()
                 .map(Simulation.Result::counts)
                 .reduce(SimCounters.Counts.NONE, SimCounters.Counts::plus);
-        LOG.warn("Simulated {} seeds from {} on, {} events: {}", count, seeds[0], events, counts);
+        LOG.warn("Simulated {} seeds from {} on, {} events: {}", count, firstSeed, events, counts);
         Multiset<PlanEvent> planEvents = EnumMultiset.create(PlanEvent.class);
         results.forEach(result -> planEvents.addAll(result.planEvents()));
         LOG.warn("Plans and marks: {}", planEvents);
@@ -119,12 +110,14 @@ class SimulationTest {
         }
     }
 
-    private static List<Simulation.Result> runAll(Consumer<SimWorld> history, long[] seeds) throws Exception {
+    private static List<Simulation.Result> runAll(Consumer<SimWorld> history, long firstSeed, int count)
+            throws Exception {
         ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         try {
             List<Future<Simulation.Result>> running = new ArrayList<>();
-            for (long seed : seeds) {
+            for (int i = 0; i < count; i++) {
+                long seed = firstSeed + i;
                 running.add(threads.submit(() -> Simulation.run(history, seed, false)));
             }
             List<Simulation.Result> results = new ArrayList<>();

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>The controller's loop calls the package-private methods. They pass their work to the channel's event loop, which
  * never blocks.
  *
- * <p>A request that has timed out may be processed twice, and only the broker's queue orders the copies. If a
+ * <p>A request that has timed out may be processed twice, so {@link DoubtfulMetadata} repairs what a late copy overwrites. If a
  * controller dies during a broker's first requests, the next controller's first LeaderAndIsr may be incomplete.
  * Consumers then wait until the followers have fetched.
  *
@@ -67,6 +67,9 @@ final class BrokerChannel implements Reconnector.Owner {
 
     /** How often a request is retried after UNKNOWN_SERVER_ERROR from Kafka 2.4 or 2.5. The retries take 1.5 s. */
     static final int MAX_REPEATS = 5;
+
+    /** The time within which a broker is expected to process a request from a connection that has been replaced. */
+    private static final long LATE_COPY_MS = 10_000;
 
     /** Whether the controller suspects this registration of being dead, or did so earlier. */
     private enum Suspicion {
@@ -110,6 +113,9 @@ final class BrokerChannel implements Reconnector.Owner {
 
     /** For how many {@link #YIELD_MS} periods {@link #awaitQuiet} has run, including this one; 0 if it is idle. */
     private int yields;
+
+    /** Counts the repeated UpdateMetadata requests, so that only the timer of the last one acts. */
+    private int repeatedMetadata;
 
     private int announced;
     private volatile int queueSize;
@@ -369,10 +375,24 @@ final class BrokerChannel implements Reconnector.Owner {
         mayKnowHandovers = made.knowsHandovers();
         reconnector.use(made);
         if (inFlight != null) {
+            if (inFlight.batch() instanceof Outbox.Batch.UpdateMetadata repeated) {
+                renewLater(repeated);
+            }
             send(made, inFlight);
         } else {
             sendNext();
         }
+    }
+
+    private void renewLater(Outbox.Batch.UpdateMetadata repeated) {
+        outbox.repeated(repeated);
+        int number = ++repeatedMetadata;
+        eventLoop.schedule(LATE_COPY_MS, () -> {
+            if (number == repeatedMetadata) {
+                outbox.renewDoubtfulMetadata();
+                sendNext();
+            }
+        });
     }
 
     private void sendNext() {

@@ -160,6 +160,7 @@ final class Outbox {
     private final PendingStates deletions = new PendingStates();
 
     private final PendingStops stops = new PendingStops();
+    private final DoubtfulMetadata doubtful = new DoubtfulMetadata();
 
     private ClusterImage newest = ClusterImage.EMPTY;
     private boolean termUnannounced = true;
@@ -259,6 +260,17 @@ final class Outbox {
         PartitionSet deleted = builder.build();
         metadata.remove(deleted);
         deletions.add(image, deleted, PartitionSet.EMPTY, PartitionSet.EMPTY);
+    }
+
+    /** Notes a request that is sent again on a new connection; see {@link DoubtfulMetadata}. */
+    void repeated(Batch.UpdateMetadata batch) {
+        doubtful.repeated(batch.topics());
+    }
+
+    /** Queues again what the first copy of a {@link #repeated} request may have overwritten. */
+    void renewDoubtfulMetadata() {
+        doubtful.moveTo(metadata, newest);
+        brokersChanged = true;
     }
 
     boolean hasDeletions() {
@@ -412,6 +424,7 @@ final class Outbox {
     /** Every UpdateMetadata contains the live brokers, so they need not be sent again. */
     private Batch metadata(List<TopicStates> topics) {
         brokersChanged = false;
+        doubtful.sent(topics);
         return new Batch.UpdateMetadata(newest, topics);
     }
 

@@ -51,6 +51,11 @@ final class PendingStates {
         });
     }
 
+    boolean contains(PartitionId partition) {
+        PendingTopic topic = topics.get(partition.topic());
+        return topic != null && topic.contains(partition.partition());
+    }
+
     /** Whether this partition waits and is new to the broker. */
     boolean isNew(PartitionId partition) {
         PendingTopic topic = topics.get(partition.topic());

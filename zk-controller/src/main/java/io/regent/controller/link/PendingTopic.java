@@ -65,6 +65,10 @@ final class PendingTopic {
         awaited.or(isHeld);
     }
 
+    boolean contains(int number) {
+        return numbers.get(number);
+    }
+
     boolean isNew(int number) {
         return newCount.get(number);
     }

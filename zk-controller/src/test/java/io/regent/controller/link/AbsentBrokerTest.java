@@ -1,5 +1,8 @@
 package io.regent.controller.link;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import com.google.common.collect.Streams;
 import static io.regent.controller.link.Fixtures.broker;
 import static io.regent.controller.link.Fixtures.image;
 import static io.regent.controller.link.Fixtures.map;
@@ -231,6 +234,29 @@ class AbsentBrokerTest {
         brokers(List.of(AGAIN), List.of());
         announceAllMetadata(image(List.of(AGAIN), topic("b", 1, 0)));
         assertThat(leadersSent()).containsExactly(List.of(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLastMetadataIsSentOnceMoreOnlyAfterARepeatedRequest(boolean isRepeated) {
+        brokers(List.of(BROKER), List.of());
+        if (isRepeated) {
+            network.responses = request -> ((UpdateMetadataRequest) request).topicStates().isEmpty()
+                    ? FakeBroker.obedient(request)
+                    : request.getErrorResponse(Errors.STALE_BROKER_EPOCH.exception());
+        }
+        announceAllMetadata(LIVE);
+        network.responses = FakeBroker::obedient;
+        network.passTime();
+        announceAllMetadata(image(List.of(BROKER), topic("a", 1, 4)));
+        network.requests.clear();
+
+        network.passTime();
+
+        assertThat(network.requests.stream()
+                        .flatMap(request -> Streams.stream(((UpdateMetadataRequest) request).partitionStates()))
+                        .map(state -> state.leaderEpoch()))
+                .isEqualTo(isRepeated ? List.of(4) : List.of());
     }
 
     @Test

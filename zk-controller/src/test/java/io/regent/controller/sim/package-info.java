@@ -26,9 +26,7 @@
  * is passed over, and that a failover does not wait for a leader's report.
  *
  * <p>Whenever the cluster comes to rest, each broker that the controller reaches must have the controller's view: the
- * same brokers, leaders, epochs, ISRs, replicas and offline replicas. A rare seed fails this check by a known race.
- * UpdateMetadata has no sequence number, so a request that is delayed on a replaced connection can overwrite a newer
- * one. That broker's view stays old until the partition or the controller changes.
+ * same brokers, leaders, epochs, ISRs, replicas and offline replicas.
  *
  * <p>{@code LastSurvivorTest} runs the first and the third history with two nodes. The simulator has these limits:
  *

@@ -67,6 +67,14 @@ final class BrokerLoad implements Load {
         }
         // The first acknowledgements wait until the followers have created their logs.
         write(writes.connections() * writes.payloadBytes());
+        awaitReplicas();
+    }
+
+    /** Waits until the replicas have all acknowledged records, which a response to {@code acks=1} may precede. */
+    private void awaitReplicas() {
+        if (writes.acksOne()) {
+            topic.awaitCommitted(acknowledged.records());
+        }
     }
 
     /** Writes values of this size in all, as fast as possible. */
@@ -134,6 +142,7 @@ final class BrokerLoad implements Load {
     @Override
     public long check() {
         awaitFollowers();
+        awaitReplicas();
         topic.check(acknowledged::differenceFrom);
         return acknowledged.records();
     }

@@ -9,11 +9,13 @@ import io.regent.lab.node.Waiting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,6 +29,9 @@ import org.apache.kafka.common.utils.Utils;
 /** A topic with a replica on each broker. Partition p is led by the broker with the index p % brokers. One thread. */
 record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
     private static final int PROBE_TIMEOUT_MS = 60_000;
+
+    /** Followers need far less time to copy what one load has written. */
+    private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(1);
 
     static LoadTopic create(OwnCluster cluster, int partitions) {
         return create(cluster, partitions, Map.of());
@@ -98,9 +103,27 @@ record LoadTopic(OwnCluster cluster, String name, Uuid id, int partitions) {
         return new InetSocketAddress(Utils.getHost(address), Utils.getPort(address));
     }
 
+    /** Waits until the high watermarks cover this number of records. */
+    void awaitCommitted(long records) {
+        Map<TopicPartition, OffsetSpec> ends = IntStream.range(0, partitions)
+                .boxed()
+                .collect(Collectors.toMap(
+                        partition -> new TopicPartition(name, partition), partition -> OffsetSpec.latest()));
+        try (Admin admin = admin(cluster)) {
+            Waiting.untilNo(COMMIT_TIMEOUT, () -> {
+                long committed = await(admin.listOffsets(ends).all(), "read the high watermarks").values().stream()
+                        .mapToLong(end -> end.offset())
+                        .sum();
+                return committed >= records
+                        ? Optional.empty()
+                        : Optional.of(
+                                "only " + committed + " of the " + records + " acknowledged records are replicated");
+            });
+        }
+    }
+
     /**
-     * Reads the files of every broker. They hold all that was acknowledged, because each replica is needed for an
-     * acknowledgement.
+     * Reads the files of every broker. They hold all that is committed, because each replica is needed for a commit.
      *
      * @param fault describes what is wrong with the batches of one broker
      * @throws CommandFailure with the first fault

@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** An idempotent producer that sends its requests in turn, and notes what is acknowledged. */
+/** A producer that sends its requests in turn, and notes what is acknowledged. */
 final class ProduceCaller implements Caller {
     private final List<ProduceFrame> frames;
     private final short version;

@@ -16,9 +16,7 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/**
- * An idempotent Produce request with {@code acks=all}, serialized once and patched in place for each send. One thread.
- */
+/** A Produce request, serialized once and patched in place for each send. One thread. */
 final class ProduceFrame {
     private static final int CORRELATION_ID_AT = 8;
     static final int CRC_AT = 17;
@@ -45,8 +43,9 @@ final class ProduceFrame {
                 .add(new ProduceRequestData.PartitionProduceData()
                         .setIndex(partition)
                         .setRecords(batch)));
-        ProduceRequestData request =
-                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
+        ProduceRequestData request = new ProduceRequestData()
+                .setAcks((short) (writes.acksOne() ? 1 : -1))
+                .setTimeoutMs(TIMEOUT_MS);
         request.topicData().add(data);
         ByteBuffer serialized = Frames.of(request, version, 0);
         frame = ByteBuffer.allocateDirect(serialized.remaining())
@@ -70,8 +69,10 @@ final class ProduceFrame {
         SimpleRecord[] records = Stream.generate(() -> new SimpleRecord(nowMs, value(random, writes.valueBytes())))
                 .limit(writes.records())
                 .toArray(SimpleRecord[]::new);
-        return MemoryRecords.withIdempotentRecords(
-                Compression.of(writes.codec()).build(), producerId, (short) 0, 0, records);
+        Compression compression = Compression.of(writes.codec()).build();
+        return writes.acksOne()
+                ? MemoryRecords.withRecords(compression, records)
+                : MemoryRecords.withIdempotentRecords(compression, producerId, (short) 0, 0, records);
     }
 
     /** Text that compresses as an application's events do: the same names, other numbers. */
@@ -98,7 +99,9 @@ final class ProduceFrame {
      */
     ByteBuffer next(int correlationId, long stamp) {
         for (ByteBuffer batch : batches.values()) {
-            batch.putInt(SEQUENCE_AT, sequence);
+            if (!writes.acksOne()) {
+                batch.putInt(SEQUENCE_AT, sequence);
+            }
             if (writes.codec() == CompressionType.NONE) {
                 batch.putLong(batch.limit() - STAMP_FROM_END, stamp);
             }

@@ -15,6 +15,8 @@ import org.apache.kafka.common.record.CompressionType;
 /** The loads with which brokers are measured. Workloads that share a cluster run in this order. */
 public enum Workload {
     SMALL_1(Kind.PRODUCE, Writes.SMALL, Setup.ONE, 5_000),
+    ACKS_ONE_1(Kind.PRODUCE, Writes.SMALL_ACKS_ONE, Setup.ONE, 5_000),
+    NO_WAIT_1(Kind.PRODUCE, Writes.SMALL_ACKS_ONE, Setup.ONE, 5_000),
     LARGE_1(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.ONE, 600),
     LZ4_1(Kind.PRODUCE, Writes.large(CompressionType.LZ4), Setup.ONE, 600),
     ZSTD_1(Kind.PRODUCE, Writes.large(CompressionType.ZSTD), Setup.ONE, 600),
@@ -22,6 +24,8 @@ public enum Workload {
     CATCH_UP(Kind.CATCH_UP, Writes.BACKLOG, Setup.ONE, 200),
     TAIL(Kind.TAIL, Writes.SCATTERED, Setup.ONE, 200),
     SMALL_3(Kind.PRODUCE, Writes.SMALL, Setup.THREE, 1_500),
+    ACKS_ONE_3(Kind.PRODUCE, Writes.SMALL_ACKS_ONE, Setup.THREE, 1_500),
+    NO_WAIT_3(Kind.PRODUCE, Writes.SMALL_ACKS_ONE, Setup.THREE, 1_500),
     SINGLE_3(Kind.PRODUCE, Writes.single(1), Setup.THREE, 400),
     LARGE_3(Kind.PRODUCE, Writes.large(CompressionType.NONE), Setup.THREE, 300),
     SPARSE_3(Kind.PRODUCE, Writes.single(1_000), Setup.THREE, 100),
@@ -36,9 +40,9 @@ public enum Workload {
     IDLE(Kind.IDLE, Writes.single(2_000), Setup.THREE, 0);
 
     /** The workload names for the help text, whose annotation requires a constant. */
-    public static final String NAMES =
-            "small-1, large-1, lz4-1, zstd-1, wide-1, catch-up, tail, small-3, single-3, large-3, sparse-3, wide-3,"
-                    + " producer-performance, consumer-performance, tls-small, tls-large, tls-catch-up, tls-tail, openmessaging, idle";
+    public static final String NAMES = "small-1, acks-one-1, no-wait-1, large-1, lz4-1, zstd-1, wide-1, catch-up, tail,"
+            + " small-3, acks-one-3, no-wait-3, single-3, large-3, sparse-3, wide-3,"
+            + " producer-performance, consumer-performance, tls-small, tls-large, tls-catch-up, tls-tail, openmessaging, idle";
 
     private static final String ALL = "all";
 
@@ -119,9 +123,14 @@ public enum Workload {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether {@link FloorServer} can run this workload. It supports neither TLS nor the reading of files. */
+    /** Whether {@link FloorServer} can run this workload. It does not support TLS, acks=1 or the reading of files. */
     boolean hasFloor() {
-        return (kind == Kind.PRODUCE || kind == Kind.MESSAGING) && !setup.secure();
+        return (kind == Kind.PRODUCE || kind == Kind.MESSAGING) && !setup.secure() && !writes.acksOne();
+    }
+
+    /** Whether the brokers run this workload with {@link AcksOneWait} turned off. */
+    boolean disablesWait() {
+        return this == NO_WAIT_1 || this == NO_WAIT_3;
     }
 
     String description() {
@@ -137,6 +146,7 @@ public enum Workload {
             case MESSAGING -> "a Java producer and a consumer group, keyed records of 1 KB for " + partitions;
             case IDLE -> partitions + " without clients";
         };
-        return what + "; " + Units.count(setup.brokers(), "replica") + (setup.secure() ? "; TLS" : "");
+        return what + "; " + Units.count(setup.brokers(), "replica") + (setup.secure() ? "; TLS" : "")
+                + (disablesWait() ? "; " + AcksOneWait.KEY + "=false" : "");
     }
 }

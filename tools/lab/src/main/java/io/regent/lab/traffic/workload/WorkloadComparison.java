@@ -85,7 +85,7 @@ public final class WorkloadComparison {
         }
         if (columns.isEmpty()) {
             throw new CommandFailure(
-                    "the floor exists only for writes without TLS, and for openmessaging only beside another system");
+                    "the floor exists only for writes without TLS that use acks=all, and for openmessaging only beside another system");
         }
         this.report = new WorkloadReport(columns, plan.kafka);
     }
@@ -155,12 +155,13 @@ public final class WorkloadComparison {
         return cluster;
     }
 
-    private void measure(DrilledSystem system, Workload.Setup setup, List<Workload> workloads) {
+    private void measure(DrilledSystem system, Workload.Setup setup, List<Workload> chosen) {
         if (setup.secure() && system instanceof DrilledSystem.Quorum) {
             out.println(system.name() + " skips the workloads with TLS, because its local cluster cannot be secured");
             return;
         }
         try (OwnCluster cluster = start(system, setup)) {
+            List<Workload> workloads = supported(system, cluster, chosen);
             Duration left = share(plan.warmUp, setup.brokers() == 1 ? WARM_UP_SHARE_OF_ONE_BROKER : 1);
             for (int i = 0; i < workloads.size(); i++) {
                 Workload workload = workloads.get(i);
@@ -169,6 +170,9 @@ public final class WorkloadComparison {
                 Supplier<Load> loads = () -> workload.kind.isTool()
                         ? new ToolLoad(cluster, workload, plan.tools.get())
                         : BrokerLoad.open(cluster, workload);
+                if (workload.disablesWait()) {
+                    AcksOneWait.set(cluster, false);
+                }
                 try (WorkloadTrial trial = new WorkloadTrial(workload, new Servers(cluster.brokerPids()), loads)) {
                     left = left.minus(trial.warmUp(limit, i == 0));
                     addFigures(workload, system.name(), () -> trial.measure(plan.time));
@@ -178,8 +182,21 @@ public final class WorkloadComparison {
                 } catch (CommandFailure e) {
                     throw new CommandFailure(workload.label() + ": " + e.getMessage(), e);
                 }
+                // A failure needs no such reset, because it ends the cluster.
+                if (workload.disablesWait()) {
+                    AcksOneWait.set(cluster, true);
+                }
             }
         }
+    }
+
+    /** Leaves out the workloads that set a key which the brokers do not have. */
+    private List<Workload> supported(DrilledSystem system, OwnCluster cluster, List<Workload> workloads) {
+        if (workloads.stream().noneMatch(Workload::disablesWait) || AcksOneWait.existsIn(cluster)) {
+            return workloads;
+        }
+        out.println(system.name() + " skips the no-wait workloads, because it has no key " + AcksOneWait.KEY);
+        return workloads.stream().filter(workload -> !workload.disablesWait()).toList();
     }
 
     private void addFigures(Workload workload, String system, Supplier<Map<Figure, Double>> measurement) {

@@ -58,6 +58,9 @@ final class WorkloadTrial implements AutoCloseable {
     Map<Figure, Double> measure(Duration time) {
         Phase warm = phase(time, time);
         note(warm, Figure.THROUGHPUT, Figure.CPU, Figure.P99);
+        if (workload.writes.acksOne()) {
+            figures.put(Figure.P50, warm.paced.latencyMicros(50, workload.pace));
+        }
         if (!workload.kind.isTool()) {
             figures.put(Figure.LOAD_CPU, warm.full.ownMicros());
         }

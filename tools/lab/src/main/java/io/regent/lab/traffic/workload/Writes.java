@@ -13,6 +13,8 @@ import org.apache.kafka.common.record.CompressionType;
  * @param records in a batch
  * @param valueBytes of a record
  * @param rotating whether a connection writes to all partitions of its broker in turn, or always to the same
+ * @param acksOne whether the requests have {@code acks=1} and no idempotence. Otherwise they are idempotent and have
+ *     {@code acks=all}.
  */
 record Writes(
         int connections,
@@ -21,12 +23,30 @@ record Writes(
         int records,
         int valueBytes,
         CompressionType codec,
-        boolean rotating) {
+        boolean rotating,
+        boolean acksOne) {
     static final Writes SMALL = new Writes(32, 6, 1, 1, 100, CompressionType.NONE, false);
+    static final Writes SMALL_ACKS_ONE = SMALL.withAcksOne();
     static final Writes WIDE = new Writes(3, 600, 50, 7, 100, CompressionType.NONE, true);
     static final Writes SCATTERED = new Writes(1, 1_000, 1, 1, 100, CompressionType.NONE, true);
     static final Writes BACKLOG = new Writes(1, 1, 1, 312, 200, CompressionType.NONE, false);
     static final Writes KILOBYTES = new Writes(6, 6, 1, 16, 1_000, CompressionType.NONE, false);
+
+    /** Creates idempotent writes with {@code acks=all}. */
+    Writes(
+            int connections,
+            int partitions,
+            int batches,
+            int records,
+            int valueBytes,
+            CompressionType codec,
+            boolean rotating) {
+        this(connections, partitions, batches, records, valueBytes, codec, rotating, false);
+    }
+
+    private Writes withAcksOne() {
+        return new Writes(connections, partitions, batches, records, valueBytes, codec, rotating, true);
+    }
 
     static Writes single(int partitions) {
         return new Writes(1, partitions, 1, 1, 100, CompressionType.NONE, false);
@@ -80,6 +100,6 @@ record Writes(
         return Units.count(connections, "connection") + ", a request has " + Units.count(records, "record") + " of "
                 + valueBytes + " B" + (codec == CompressionType.NONE ? "" : " in " + codec.name) + " for "
                 + (partitions == 1 ? "" : (batches == 1 ? "" : "each of ") + batches + " of ")
-                + Units.count(partitions, "partition");
+                + Units.count(partitions, "partition") + (acksOne ? "; acks=1" : "");
     }
 }

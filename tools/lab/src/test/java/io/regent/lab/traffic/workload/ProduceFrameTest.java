@@ -71,6 +71,21 @@ class ProduceFrameTest {
     }
 
     @Test
+    void requestsWithAcksOneAreValidAndNotIdempotent() {
+        ProduceFrame frame = new ProduceFrame("t", List.of(0), Writes.SMALL_ACKS_ONE, 77, VERSION);
+
+        for (int sent = 0; sent < 2; sent++) {
+            ProduceRequest request = parsed(frame.next(sent, sent), sent);
+
+            assertThat(request.acks()).isEqualTo((short) 1);
+            RecordBatch batch = batches(request).get(0).firstBatch();
+            assertThat(batch.isValid()).isTrue();
+            assertThat(batch.producerId()).isEqualTo(RecordBatch.NO_PRODUCER_ID);
+            assertThat(batch.baseSequence()).isEqualTo(RecordBatch.NO_SEQUENCE);
+        }
+    }
+
+    @Test
     void aLargeBatchHas64KbAndCompressesAsOrdinaryRecordsDo() {
         assertThat(requestBytes(CompressionType.NONE)).isBetween(64_000, 66_000);
         assertThat(requestBytes(CompressionType.ZSTD)).isBetween(8_000, 32_000);

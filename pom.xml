@@ -57,12 +57,10 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The time of all files in archives: the same sources make the same package. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- -DskipTests skips integration tests too; failsafe reads only its own property. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- The build runs its programs with the toolchain's java when Maven runs on a JDK that is too old for Regent. -->
-    <java.command>java</java.command>
 
     <!-- "mvn validate -Dformat=apply" formats the code. -->
     <format>check</format>
@@ -87,7 +85,7 @@
     <jose4j.version>0.9.7</jose4j.version>
     <asm.version>9.11.1</asm.version>
     <kerby.version>2.1.2</kerby.version>
-    <!-- The test kit is promised to work with JUnit 5. -->
+    <!-- The test kit is promised to work with JUnit 5, so it and test-support are compiled against that. Its Spring example runs it on JUnit 6. -->
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
@@ -96,10 +94,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <archunit.version>1.5.1</archunit.version>
     <selenium.version>4.55.0</selenium.version>
-    <!-- Error Prone 2.54 warns of intended comparisons of identity, such as those of ZooKeeper's handles and Netty's channels.
-         An update must suppress that warning in about 25 classes, or give up the check. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <palantir.version>2.102.0</palantir.version>
+    <palantir.version>2.103.0</palantir.version>
     <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->
     <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.tuning>
     <!-- How many JVMs run the tests of a module side by side. Each loads and compiles the same classes, so at the first level only
@@ -484,18 +480,16 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <!-- Update it together with plexus-compiler-javac-errorprone, which must match its version of Plexus Compiler.
-               Maven 3.8 cannot load version 2.16.2 of that, which this plug-in needs from 3.15 on. -->
-          <version>3.14.1</version>
+          <!-- Update it together with plexus-compiler-javac-errorprone, which must match its version of Plexus Compiler. -->
+          <version>3.16.0</version>
           <configuration>
-            <release>21</release>
             <parameters>true</parameters>
           </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
@@ -520,7 +514,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${it.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
@@ -588,41 +582,22 @@
           <!-- Version 3.2.0 warns of every Maven property when a target exports its own. -->
           <version>3.1.0</version>
         </plugin>
-        <!-- Unlike Ant, this plugin knows the toolchain. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <!-- Newer versions do not run on Maven 3.8. -->
-          <version>3.6.4</version>
+          <version>3.8.1</version>
           <configuration>
-            <executable>${java.command}</executable>
+            <executable>${java.home}/bin/java</executable>
           </configuration>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Finds an installed JDK of at least 21, so that Maven itself may run on an older one. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[21,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- An installed or published pom needs the version in place of its property. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <!-- Newer versions do not run on Maven 3.8. -->
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>verify</phase>
@@ -641,7 +616,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -651,8 +626,11 @@
               <rules>
                 <dependencyConvergence/>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                </requireJavaVersion>
               </rules>
             </configuration>
           </execution>
@@ -750,37 +728,15 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
+              <!-- This compiler loads Error Prone once for the whole build. As a plug-in of javac, it would be loaded and warmed up
+                   again for the sources and the tests of each module. -->
+              <compilerId>javac-with-errorprone</compilerId>
               <showWarnings>true</showWarnings>
               <compilerArgs>
                 <arg>-Xlint:all,-path,-processing,-serial,-classfile,-this-escape,-try</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- This compiler loads Error Prone once for the whole build. As a plug-in of javac, it would be loaded and warmed up again for the
-         sources and the tests of each module. The profile lint-on-older-jdk must have the same options. -->
-    <profile>
-      <id>lint-in-maven</id>
-      <activation>
-        <jdk>[21,)</jdk>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerId>javac-with-errorprone</compilerId>
-              <compilerArgs combine.children="append">
                 <arg>-Xep:MissingSummary:OFF</arg>
                 <arg>-Xep:InvalidBlockTag:OFF</arg>
               </compilerArgs>
@@ -789,7 +745,7 @@
               <dependency>
                 <groupId>org.codehaus.plexus</groupId>
                 <artifactId>plexus-compiler-javac-errorprone</artifactId>
-                <version>2.15.0</version>
+                <version>2.16.2</version>
               </dependency>
               <dependency>
                 <groupId>com.google.errorprone</groupId>
@@ -801,11 +757,9 @@
         </plugins>
       </build>
     </profile>
-    <!-- The formatter parses with the JDK that runs Maven, so it needs one that knows the language level. -->
     <profile>
       <id>format</id>
       <activation>
-        <jdk>[21,)</jdk>
         <property>
           <name>!quick</name>
         </property>
@@ -836,93 +790,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- If Maven runs on an older JDK, the compiler is a process of the toolchain's JDK, and loads Error Prone as a plug-in. The build
-         says at its start and in its closing list that it lacks the formatter. -->
-    <profile>
-      <id>lint-on-older-jdk</id>
-      <activation>
-        <jdk>(,21)</jdk>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <properties>
-        <no.formatter>it needs Maven to run on JDK 21 or newer, and Maven runs on ${java.version}. Set JAVA_HOME to a newer JDK.</no.formatter>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF</arg>
-                <!-- .mvn/jvm.config has the same for a compiler in Maven's own JVM. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-J-Xms512m</arg>
-                <arg>-J-XX:MetaspaceSize=256m</arg>
-                <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
-                <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
-                <arg>-J-XX:-BytecodeVerificationRemote</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>report-the-skipped-formatter</id>
-                <inherited>false</inherited>
-                <phase>validate</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <fail message="The formatter cannot run: ${no.formatter}">
-                      <condition>
-                        <equals arg1="${format}" arg2="apply"/>
-                      </condition>
-                    </fail>
-                    <echo level="warning" message="The formatter is skipped: ${no.formatter}"/>
-                    <echo file="${test.skipped}" append="true" message="The formatter: ${no.formatter}${line.separator}"/>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- No toolchain is selected when Maven's own JDK is new enough, and the java on the PATH may be an older one. -->
-    <profile>
-      <id>jdk-of-maven</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <java.command>${java.home}/bin/java</java.command>
-      </properties>
     </profile>
   </profiles>
 </project>

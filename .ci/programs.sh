@@ -3,7 +3,7 @@
 
 newest_jdk() {
     local home version best=0 found=""
-    for home in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
+    for home in "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/jdk*/lib/jvm; do
         [ -x "$home/bin/javac" ] || continue
         version=$("$home/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
         if [ "${version:-0}" -gt "$best" ]; then
@@ -11,7 +11,7 @@ newest_jdk() {
             found=$home
         fi
     done
-    [ "$best" -ge 21 ] && echo "$found"
+    [ "$best" -ge 25 ] && echo "$found"
 }
 
 installed_index=""
@@ -25,39 +25,45 @@ install() {
     try_install "$@" || fail "cannot install $*, which the tests need. Install it by hand, or run this script as root."
 }
 
-command -v mvn >/dev/null || install maven
-newest_jdk >/dev/null || try_install openjdk-25-jdk-headless || install openjdk-21-jdk-headless
-JAVA_HOME=$(newest_jdk) || fail "no JDK of version 21 or newer was found under /usr/lib/jvm"
-export JAVA_HOME
-
-# Installs a package of conda-forge into a directory. Debian has no package of micromamba, and this script downloads no program by
-# itself. Without micromamba, the checks that need the package are skipped, and say so.
+# Installs a package of conda-forge into a directory. Debian has no package of micromamba, and this script does not download it.
+# Without micromamba, the checks that need the package are skipped, and say so.
 install_from_conda() {
     command -v micromamba >/dev/null || return 0
     rm -rf "$2"
     micromamba create -y -q -p "$2" --override-channels -c conda-forge "$1" || fail "cannot install $1 from conda-forge, which the tests need"
 }
 
-# Java 21, the promised minimum. Debian 12 has no package of it.
-java_21=""
-for home in /usr/lib/jvm/*-21-* "$PWD/target/java-21/lib/jvm"; do
-    [ ! -x "$home/bin/java" ] || java_21=$home
-done
-if [ -z "$java_21" ] && try_install openjdk-21-jre-headless 2>/dev/null; then
-    java_21=$(echo /usr/lib/jvm/java-21-openjdk-*)
-elif [ -z "$java_21" ] && command -v micromamba >/dev/null; then
-    install_from_conda openjdk=21 "$PWD/target/java-21"
-    java_21=$PWD/target/java-21/lib/jvm
+# Debian 12 has no package of Java 25. The launcher finds a JDK in /opt also where JAVA_HOME is not set, as in dist/test-package.
+newest_jdk >/dev/null || try_install openjdk-25-jdk-headless 2>/dev/null || install_from_conda openjdk=25 /opt/jdk-25-conda-forge
+JAVA_HOME=$(newest_jdk) || fail "no JDK 25 or newer was found. Install one, or put micromamba on the PATH."
+export JAVA_HOME
+
+# Neither Debian nor conda-forge has Maven 3.10, so the project's wrapper stands in for a Maven that is missing or older.
+if ! mvn -B --version 2>/dev/null | grep -E '^Apache Maven (3\.[1-9][0-9]|[4-9])\.' >/dev/null; then
+    type curl unzip >/dev/null 2>&1 || install ca-certificates curl unzip
+    mkdir -p target/maven
+    printf '#!/usr/bin/env bash\nexec %q "$@"\n' "$PWD/mvnw" >target/maven/mvn
+    chmod +x target/maven/mvn
+    PATH=$PWD/target/maven:$PATH
+    mvn -B --version || fail "./mvnw cannot install Maven"
 fi
+
+# Debian has no package of Node.js 26, which runs ESLint and kafkajs.
+has_node() {
+    type node npm >/dev/null 2>&1 && node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'
+}
+has_node || PATH=$PWD/target/node/bin:$PATH
+has_node || install_from_conda nodejs=26 "$PWD/target/node"
+hash -r
+has_node || fail "no Node.js 26 or newer was found. Install it, or put micromamba on the PATH."
 
 # The linters of scripts.
 type git shellcheck flake8 >/dev/null 2>&1 || install git shellcheck flake8
 
-# Clients: librdkafka and kafkajs.
+# The clients that use librdkafka.
 command -v kcat >/dev/null || install kcat
 [ -d /usr/share/doc/libsasl2-modules-gssapi-mit ] || install libsasl2-modules-gssapi-mit
 [ -d /usr/lib/python3/dist-packages/confluent_kafka ] || install python3-confluent-kafka
-type node npm >/dev/null 2>&1 || install nodejs npm
 
 # Debian's librdkafka is too old for the consumer protocol, so a current one comes from conda-forge.
 librdkafka=$PWD/it-tests/target/librdkafka

@@ -18,15 +18,11 @@ updates:
         update-types: ["version-update:semver-major"]
       - dependency-name: "org.scala-lang:*"
         update-types: ["version-update:semver-major"]
-      # These versions need Maven 3.9, and Regent promises to build with Maven 3.8.
-      - dependency-name: "org.apache.maven.plugins:maven-enforcer-plugin"
-        versions: ["[3.8,)"]
-      - dependency-name: "org.apache.maven.plugins:maven-surefire-plugin"
-        versions: ["[3.7,)"]
-      - dependency-name: "org.apache.maven.plugins:maven-failsafe-plugin"
-        versions: ["[3.7,)"]
-      - dependency-name: "org.apache.maven.plugins:maven-source-plugin"
-        versions: ["[3.5,)"]
+      - dependency-name: "com.typesafe.scala-logging:*"
+        update-types: ["version-update:semver-major"]
+      # The test kit is promised to work with JUnit 5.
+      - dependency-name: "org.junit*"
+        update-types: ["version-update:semver-major"]
   - package-ecosystem: github-actions
     directory: /
     schedule:

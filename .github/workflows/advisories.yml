@@ -19,7 +19,8 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: bin/package
+      # The runner's own Maven may be older than 3.10.
+      - run: ./mvnw -B -Dquick -Dmaven.test.skip=true -pl dist -am package
       - run: mkdir -p target/scan && tar -xzf dist/target/regent-*.tar.gz -C target/scan --strip-components=1 --wildcards '*/sbom.cdx.json'
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -52,16 +52,3 @@ jobs:
           path: |
             target/ci
             **/target/**/test-output
-
-  # The jobs above take the newest JDK, and Java 21 is the promised minimum.
-  java-21:
-    runs-on: ubuntu-latest
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 21
-          cache: maven
-      - run: mvn -B verify
-        timeout-minutes: 45

@@ -77,6 +77,7 @@
     <dependency>
       <groupId>com.typesafe.scala-logging</groupId>
       <artifactId>scala-logging_2.13</artifactId>
+      <!-- Those plug-ins are compiled against the major version that Kafka has. -->
       <version>3.9.6</version>
       <scope>runtime</scope>
       <exclusions>

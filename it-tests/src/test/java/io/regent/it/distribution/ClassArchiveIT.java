@@ -14,9 +14,8 @@ class ClassArchiveIT {
     @Test
     void nodesStartFromAnArchiveOfTheirClasses() {
         NodeArguments.useArchive();
-        String expected = Runtime.version().feature() >= 25 ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=";
         assertThat(new RegentLauncher().brokerCommand(Path.of("server.properties")))
-                .filteredOn(option -> option.startsWith(expected))
+                .filteredOn(option -> option.startsWith("-XX:AOTCache="))
                 .singleElement()
                 .satisfies(option -> assertThat(Path.of(option.substring(option.indexOf('=') + 1)))
                         .isNotEmptyFile());

@@ -38,9 +38,7 @@ class RuntimeArchiveIT {
     @BeforeAll
     static void buildAndUnpack() throws Exception {
         Path jdk = Path.of(System.getProperty("java.home"));
-        assumeTrue(
-                Runtime.version().feature() >= 25 && Files.exists(jdk.resolve("legal/java.base/LICENSE")),
-                "The archive is made from a portable JDK 25 or newer.");
+        assumeTrue(Files.exists(jdk.resolve("legal/java.base/LICENSE")), "The archive is made from a portable JDK.");
         Path log = directory.resolve("build.log");
         Process build = new ProcessBuilder(
                         Home.directory().resolve("dist/add-java").toString(),

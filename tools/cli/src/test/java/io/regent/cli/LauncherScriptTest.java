@@ -20,11 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherScriptTest {
     private static final Path SCRIPT = Path.of("../..", "bin", "regent");
 
-    private static final String TRIM = "-XX:TrimNativeHeapInterval=5000";
-    private static final String TRIM_QUIETLY = "-Xlog:trimnative=off";
-    private static final String UNSAFE = "--sun-misc-unsafe-memory-access=allow";
-    private static final String COMPACT = "-XX:+UseCompactObjectHeaders";
-
     @TempDir
     private Path directory;
 
@@ -40,26 +35,21 @@ class LauncherScriptTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "21, false, false, false",
-        "21.0.1, false, false, false",
-        "21.0.2, false, false, false",
-        "21.0.3, true, false, false",
-        "21.0.13, true, false, false",
-        "22, false, false, false",
-        "22.0.1, true, false, false",
-        "23, true, true, false",
-        "24.0.2, true, true, false",
-        "25, true, true, true",
-        "30.0.1, true, true, true",
-    })
-    void aJavaGetsOnlyOptionsThatItKnows(String version, boolean trim, boolean unsafe, boolean compact)
-            throws Exception {
-        List<String> arguments = run(java(version, release(version, "Any")), "broker");
-        assertThat(arguments.contains(TRIM)).isEqualTo(trim);
-        assertThat(arguments.contains(TRIM_QUIETLY)).isEqualTo(trim);
-        assertThat(arguments.contains(UNSAFE)).isEqualTo(unsafe);
-        assertThat(arguments.contains(COMPACT)).isEqualTo(compact);
+    @ValueSource(strings = {"25", "25.0.3", "30.0.1"})
+    void everySupportedJavaGetsTheOptionsForMemory(String version) throws Exception {
+        assertThat(run(java(version, release(version, "Any")), "broker"))
+                .contains(
+                        "-XX:TrimNativeHeapInterval=5000",
+                        "-Xlog:trimnative=off",
+                        "--sun-misc-unsafe-memory-access=allow",
+                        "-XX:+UseCompactObjectHeaders");
+    }
+
+    @Test
+    void aJavaOlderThan25IsPassedOver() throws Exception {
+        Files.move(java("24.0.2", release("24.0.2", "Old")), home.resolve("runtime"));
+
+        assertThat(archive(run(java("25", release("25", "New")), "broker"))).contains("-New-");
     }
 
     @ParameterizedTest
@@ -73,15 +63,13 @@ class LauncherScriptTest {
 
     @Test
     void aJavaWithoutAReleaseFileIsAskedForItsVersion() throws Exception {
-        List<String> arguments = run(java("23.0.2", null), "broker");
-        assertThat(arguments).contains(UNSAFE).doesNotContain(COMPACT);
-        assertThat(archive(arguments)).contains("23.0.2+7-LTS");
+        assertThat(archive(run(java("25.0.2", null), "broker"))).contains("25.0.2+7-LTS");
     }
 
     @Test
     void theUsersOptionsReachTheJvmAsTheyAreAndLast() throws Exception {
         List<String> arguments = run(
-                java("21.0.5", release("21.0.5", "Any")),
+                java("25.0.5", release("25.0.5", "Any")),
                 Map.of("REGENT_HEAP_OPTS", "-Xmx2g", "REGENT_JVM_OPTS", "-XX:+UseZGCC -Dfiles=*"),
                 "broker",
                 "a file.properties");
@@ -212,26 +200,25 @@ class LauncherScriptTest {
 
     @Test
     void anArchiveBelongsToOneBuildAndOneJava() throws Exception {
-        String first = archive(run(java("21.0.5", release("21.0.5", "One")), "broker"));
-        assertThat(first).startsWith(directory.toRealPath() + "/cache/").contains("One-21.0.5");
-        assertThat(archive(run(java("21.0.5", release("21.0.5", "Another")), "broker")))
+        String first = archive(run(java("25.0.5", release("25.0.5", "One")), "broker"));
+        assertThat(first).startsWith(directory.toRealPath() + "/cache/").contains("One-25.0.5");
+        assertThat(archive(run(java("25.0.5", release("25.0.5", "Another")), "broker")))
                 .isNotEqualTo(first);
-        assertThat(archive(run(java("21.0.6", release("21.0.6", "One")), "broker")))
+        assertThat(archive(run(java("25.0.6", release("25.0.6", "One")), "broker")))
                 .isNotEqualTo(first);
         Files.writeString(home.resolve("lib/cli-1.0.jar"), "next build");
-        assertThat(archive(run(java("21.0.5", release("21.0.5", "One")), "broker")))
+        assertThat(archive(run(java("25.0.5", release("25.0.5", "One")), "broker")))
                 .isNotEqualTo(first);
     }
 
-    @ParameterizedTest
-    @CsvSource({"21.0.5, -XX:SharedArchiveFile=", "25, -XX:AOTCache="})
-    void anArchiveIsUsedOnceItExistsWithItsProfiles(String version, String option) throws Exception {
-        Path java = java(version, release(version, "Any"));
+    @Test
+    void anArchiveIsUsedOnceItExistsWithItsProfiles() throws Exception {
+        Path java = java("25", release("25", "Any"));
         Path archive = Path.of(archive(run(java, "broker")));
-        assertThat(run(java, "broker")).doesNotContain(option + archive);
+        assertThat(run(java, "broker")).doesNotContain("-XX:AOTCache=" + archive);
         Files.createDirectories(archive.getParent());
         Files.createFile(archive);
-        assertThat(run(java, "broker")).contains(option + archive);
+        assertThat(run(java, "broker")).contains("-XX:AOTCache=" + archive);
     }
 
     @Test
@@ -251,20 +238,19 @@ class LauncherScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "25, topic, JAVA_TOOL_OPTIONS, -XX:AOTMode=off, AOTCache",
-        "25, check, KAFKA_OPTS, -XX:AOTMode=auto, AOTCache",
-        "25, topic, JAVA_TOOL_OPTIONS, -Xshare:auto, SharedArchiveFile",
-        "25, topic, REGENT_JVM_OPTS, -XX:AOTConfiguration=a, ''",
-        "25, broker, JDK_JAVA_OPTIONS, -Xshare:off, ''",
-        "25, broker, _JAVA_OPTIONS, -XX:SharedArchiveFile=a, ''",
-        "25, broker, REGENT_JVM_OPTS, -XX:AOTMode=on, AOTCache",
-        "25, broker, broker.jvm, -Xshare:off # slower, ''",
-        "25, broker, broker.jvm, # -Xshare:off, AOTCache",
-        "21.0.5, broker, JAVA_TOOL_OPTIONS, -Xshare:auto, SharedArchiveFile",
+        "topic, JAVA_TOOL_OPTIONS, -XX:AOTMode=off, AOTCache",
+        "check, KAFKA_OPTS, -XX:AOTMode=auto, AOTCache",
+        "topic, JAVA_TOOL_OPTIONS, -Xshare:auto, SharedArchiveFile",
+        "topic, REGENT_JVM_OPTS, -XX:AOTConfiguration=a, ''",
+        "broker, JDK_JAVA_OPTIONS, -Xshare:off, ''",
+        "broker, _JAVA_OPTIONS, -XX:SharedArchiveFile=a, ''",
+        "broker, REGENT_JVM_OPTS, -XX:AOTMode=on, AOTCache",
+        "broker, broker.jvm, -Xshare:off # slower, ''",
+        "broker, broker.jvm, # -Xshare:off, AOTCache",
     })
     void noArchiveIsGivenThatJavaWouldRefuseBesideTheUsersOptions(
-            String version, String command, String source, String option, String expected) throws Exception {
-        Path java = java(version, release(version, "Any"));
+            String command, String source, String option, String expected) throws Exception {
+        Path java = java("25", release("25", "Any"));
         Path archive = Path.of(archive(run(java, "broker")));
         Files.createDirectories(archive.getParent());
         Files.createFile(archive);

@@ -16,8 +16,7 @@ import java.util.concurrent.TimeUnit;
  * that pauses holds one. When too many do, the oldest loses its connection. As a filter, this class learns when a
  * request is complete.
  *
- * <p>They are platform threads, since on Java 21 the server would block the carriers of all virtual threads of the
- * process. Thread-safe.
+ * <p>Thread-safe.
  */
 final class RequestThreads extends Filter implements Executor, AutoCloseable {
     /** A healthy client's request is complete within a round trip or two, so it is never the oldest of so many. */

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  * <p>The controller's loop calls the package-private methods. They pass their work to the channel's event loop, which
  * never blocks.
  *
- * <p>A request that has timed out may be processed twice, so {@link DoubtfulMetadata} repairs what a late copy overwrites. If a
- * controller dies during a broker's first requests, the next controller's first LeaderAndIsr may be incomplete.
- * Consumers then wait until the followers have fetched.
+ * <p>A request that has timed out may be processed twice, so {@link DoubtfulMetadata} repairs what a late copy
+ * overwrites. If a controller dies during a broker's first requests, the next controller's first LeaderAndIsr may be
+ * incomplete. Consumers then wait until the followers have fetched.
  *
  * <p>A suspected broker is still sent requests, since one of them ends its leadership. When it responds again, it is
  * sent everything. What is decided for one registration is not sent to the next, which may have lost records. A stale

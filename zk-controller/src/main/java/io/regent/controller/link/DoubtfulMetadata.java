@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The partitions of UpdateMetadata requests that were sent twice, each with the last state that was sent for it. Used by
- * one thread.
+ * The partitions of UpdateMetadata requests that were sent twice, each with the last state that was sent for it. Used
+ * by one thread.
  *
  * <p>The copy on the old connection may reach the broker after later requests, and overwrite their states, because
  * UpdateMetadata has no sequence number. So the last states are sent once more, when that copy must have arrived.
@@ -46,7 +46,9 @@ final class DoubtfulMetadata {
             boolean exists = newest.assignment(partition).exists()
                     && !newest.isBeingDeleted(topic)
                     && !image.isBeingDeleted(topic)
-                    && newest.topic(topic).map(TopicImage::id).equals(image.topic(topic).map(TopicImage::id));
+                    && newest.topic(topic)
+                            .map(TopicImage::id)
+                            .equals(image.topic(topic).map(TopicImage::id));
             if (exists && !queue.contains(partition)) {
                 queue.add(image, PartitionSet.of(partition), PartitionSet.EMPTY, PartitionSet.EMPTY);
             }

@@ -1,8 +1,5 @@
 package io.regent.controller.link;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import com.google.common.collect.Streams;
 import static io.regent.controller.link.Fixtures.broker;
 import static io.regent.controller.link.Fixtures.image;
 import static io.regent.controller.link.Fixtures.map;
@@ -10,6 +7,7 @@ import static io.regent.controller.link.Fixtures.to1;
 import static io.regent.controller.link.Fixtures.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
 import io.regent.common.net.HostResolver;
 import io.regent.controller.core.decision.Announcements;
 import io.regent.controller.core.decision.NewReplicas;
@@ -35,6 +33,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the channels send to a broker that is suspected, cannot be reached, or registers again. */
 @Tag("thorough")
@@ -241,9 +241,10 @@ class AbsentBrokerTest {
     void theLastMetadataIsSentOnceMoreOnlyAfterARepeatedRequest(boolean isRepeated) {
         brokers(List.of(BROKER), List.of());
         if (isRepeated) {
-            network.responses = request -> ((UpdateMetadataRequest) request).topicStates().isEmpty()
-                    ? FakeBroker.obedient(request)
-                    : request.getErrorResponse(Errors.STALE_BROKER_EPOCH.exception());
+            network.responses =
+                    request -> ((UpdateMetadataRequest) request).topicStates().isEmpty()
+                            ? FakeBroker.obedient(request)
+                            : request.getErrorResponse(Errors.STALE_BROKER_EPOCH.exception());
         }
         announceAllMetadata(LIVE);
         network.responses = FakeBroker::obedient;

@@ -49,7 +49,7 @@ final class ReturnOfIsr {
         start(members);
         boolean mayWaitForAll = !world.isUncleanAllowed()
                 && members.stream()
-                        .mapToObj(world.nodes()::get)
+                        .mapToObj(id -> world.nodes().get(id))
                         .anyMatch(
                                 node -> !node.role().isKafka() && node.disk().storageId() != storageIds.get(node.id()));
         if (mayWaitForAll) {

@@ -51,7 +51,7 @@ final class PasswordOption {
         }
     }
 
-    @SuppressWarnings("SystemConsoleNull") // Java 21 and 25 have no console if standard output is redirected.
+    @SuppressWarnings("SystemConsoleNull") // Java 25 has no console if standard output is redirected.
     private static String prompt(String user) {
         Console console = System.console();
         if (console == null) {

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * What a JVM has recorded during a start and a failover, so that other JVMs can skip that work: loaded and linked
- * classes and, from Java 25 on, profiles. The file's name identifies one build of Regent and one of Java; the JVM
- * ignores an archive of any other.
+ * classes, and profiles. The file's name identifies one build of Regent and one of Java; the JVM ignores an archive of
+ * any other.
  *
  * <p>Immutable; any thread. One process at a time records in a cache directory, and the archive appears whole or not at
  * all.
@@ -35,8 +35,6 @@ import java.util.stream.Stream;
  * @param file where it is, or would be
  */
 public record ClassArchive(Path file) {
-    private static final boolean HAS_PROFILES = Runtime.version().feature() >= 25;
-
     /** The number of archives to keep: for this build, earlier builds and other Java versions. */
     private static final int KEPT = 4;
 
@@ -47,8 +45,8 @@ public record ClassArchive(Path file) {
     private static final long RECORDING_TIMEOUT_MINUTES = 20;
 
     /** The options beside which Java refuses that of {@link #use}. {@code bin/regent} has the same lists. */
-    private static final Pattern EXCLUDING = Pattern.compile(
-            HAS_PROFILES ? "-Xshare:|SharedArchive|ClassList|-XX:AOTConfiguration|-XX:AOTCacheOutput" : "-XX:AOT");
+    private static final Pattern EXCLUDING =
+            Pattern.compile("-Xshare:|SharedArchive|ClassList|-XX:AOTConfiguration|-XX:AOTCacheOutput");
 
     static final String SUFFIX = ".classes";
     private static final String PREPARING = "Preparing this Java for fast starts (once, about a minute)";
@@ -119,8 +117,7 @@ public record ClassArchive(Path file) {
 
     /** The option for a JVM that is to start from this archive. */
     String use() {
-        // With the older option a JVM loads the classes, but ignores the profiles.
-        return (HAS_PROFILES ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=") + file;
+        return "-XX:AOTCache=" + file;
     }
 
     /**
@@ -179,7 +176,7 @@ public record ClassArchive(Path file) {
 
     private void recordWith(Path cluster) throws IOException {
         Path recorded = Path.of(file + "." + ProcessHandle.current().pid());
-        String store = HAS_PROFILES ? "-XX:AOTCacheOutput=" + recorded : "-XX:ArchiveClassesAtExit=" + recorded;
+        String store = "-XX:AOTCacheOutput=" + recorded;
         // A heap above 32 GB, the default on a large machine, disables compressed references, and JVMs with a
         // smaller heap could not use the archive.
         List<String> command = RegentJvm.command(List.of("-Xmx1g", store), "warm-up", "--dir", cluster.toString());

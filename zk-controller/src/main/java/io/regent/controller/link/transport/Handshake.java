@@ -38,8 +38,7 @@ import org.apache.kafka.common.utils.ExponentialBackoff;
  * are complete, so they treat the connection like any other. The static methods also take connections without security.
  *
  * <p>Confined to the connection's event loop. Steps that compute or may block run on threads of their own, one at a
- * time. Virtual threads would share their few carriers with the rest of the process, and on Java 21 any code that
- * blocks within a monitor pins its carrier.
+ * time. Virtual threads would share their few carriers with the rest of the process.
  */
 public final class Handshake extends ChannelDuplexHandler {
 
@@ -187,7 +186,7 @@ public final class Handshake extends ChannelDuplexHandler {
     private void startTimeout() {
         Runnable expire = () -> {
             obstacles.met(brokerId, obstacle(currentCause(), "it was not complete after " + TIMEOUT_MS + " ms"));
-            var unused = context.channel().close();
+            var _ = context.channel().close();
         };
         timeout = Optional.of(context.executor().schedule(expire, TIMEOUT_MS, TimeUnit.MILLISECONDS));
     }
@@ -294,7 +293,7 @@ public final class Handshake extends ChannelDuplexHandler {
         }
         if (request.hasRemaining()) {
             // If this fails, the connection closes.
-            var unused = context.writeAndFlush(Unpooled.wrappedBuffer(request));
+            var _ = context.writeAndFlush(Unpooled.wrappedBuffer(request));
         }
         if (login.orElseThrow().isComplete()) {
             context.pipeline().remove(LOGIN_FRAMES);
@@ -310,8 +309,7 @@ public final class Handshake extends ChannelDuplexHandler {
                 obstacles.admitted(brokerId);
             }
         };
-        var unused =
-                context.executor().schedule(admitted, login.isPresent() ? 0 : LATE_REJECTION_MS, TimeUnit.MILLISECONDS);
+        var _ = context.executor().schedule(admitted, login.isPresent() ? 0 : LATE_REJECTION_MS, TimeUnit.MILLISECONDS);
         var unusedWrites = held.removeAndWriteAll();
         context.flush();
     }
@@ -319,7 +317,7 @@ public final class Handshake extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         if (phase == Phase.COMPLETE) {
-            var unused = ctx.write(message, promise);
+            var _ = ctx.write(message, promise);
         } else {
             held.add(message, promise);
         }
@@ -346,7 +344,7 @@ public final class Handshake extends ChannelDuplexHandler {
         obstacles.met(brokerId, obstacle);
         if (context.channel().isOpen()) {
             context.fireExceptionCaught(new IOException(obstacle.detail()));
-            var unused = context.channel().close();
+            var _ = context.channel().close();
         }
     }
 
@@ -376,12 +374,12 @@ public final class Handshake extends ChannelDuplexHandler {
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
         closedHere |= ctx.channel().isOpen() && !broken;
-        var unused = ctx.pipeline().firstContext().close(promise);
+        var _ = ctx.pipeline().firstContext().close(promise);
     }
 
     private void closed() {
         if (stepping && !closedHere) {
-            var unused = context.executor().schedule(this::end, LAST_STEP_MS, TimeUnit.MILLISECONDS);
+            var _ = context.executor().schedule(this::end, LAST_STEP_MS, TimeUnit.MILLISECONDS);
         } else {
             end();
         }
@@ -401,7 +399,7 @@ public final class Handshake extends ChannelDuplexHandler {
         timeout.ifPresent(planned -> planned.cancel(false));
         held.removeAndFailAll(new ClosedChannelException());
         login.ifPresent(used -> {
-            var unused = loginStep.thenRun(used::close);
+            var _ = loginStep.thenRun(used::close);
         });
     }
 

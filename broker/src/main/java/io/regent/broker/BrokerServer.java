@@ -105,7 +105,7 @@ public final class BrokerServer {
         try {
             BrokerServer server = startParts(config, threads, cannotContinue);
             started.complete(Optional.of(server));
-            var unused = cannotContinue.thenAccept(
+            var _ = cannotContinue.thenAccept(
                     reason -> Thread.ofPlatform().daemon().name("broker-end").start(() -> server.fail(reason)));
             return server;
         } finally {
@@ -124,7 +124,7 @@ public final class BrokerServer {
             }
             return new BrokerServer(config, running.resultNow(), parts, threads);
         } catch (RuntimeException | Error e) {
-            var unused = threads.stopWatching();
+            var _ = threads.stopWatching();
             parts.closeAll();
             throw StartupException.of(e);
         }
@@ -251,7 +251,7 @@ public final class BrokerServer {
             return;
         }
         try {
-            var unused = threads.stopWatching();
+            var _ = threads.stopWatching();
             running.faultInjection().cutOff();
             parts.closeAll();
             LogSummary.flush();

@@ -70,7 +70,7 @@ class BrokerServerTest {
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(client(broker), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < 100; i++) {
-                var unused = producer.send(new ProducerRecord<>("orders", "key" + i, "value" + i));
+                var _ = producer.send(new ProducerRecord<>("orders", "key" + i, "value" + i));
             }
             producer.flush();
         }

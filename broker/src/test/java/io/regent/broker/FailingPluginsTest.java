@@ -170,7 +170,7 @@ class FailingPluginsTest {
                             .isEqualTo(isServed);
                 }
                 SaslCluster.soon().until(() -> {
-                    var unused = serves(cluster.admin(broker), 300);
+                    var _ = serves(cluster.admin(broker), 300);
                     return errors.lines().stream().anyMatch(line -> line.contains(key));
                 });
                 failing = false;

@@ -140,7 +140,7 @@ class FailoverWithoutSessionTest {
         producer.initTransactions();
         producer.beginTransaction();
         for (TopicPartition partition : List.of(LED, FOLLOWED)) {
-            var unused = producer.send(record(partition, "value"));
+            var _ = producer.send(record(partition, "value"));
         }
         producer.commitTransaction();
     }

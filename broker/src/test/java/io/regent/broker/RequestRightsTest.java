@@ -185,7 +185,7 @@ class RequestRightsTest {
         }
     }
 
-    private record Needs(AbstractRequest request, Set<Right> rights) {
+    record Needs(AbstractRequest request, Set<Right> rights) {
         @Override
         public String toString() {
             return request.apiKey() + " v" + request.version() + " needs " + rights;

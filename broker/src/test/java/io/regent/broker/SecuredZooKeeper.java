@@ -12,6 +12,7 @@ import io.regent.zk.server.ZkServerSecurity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -114,7 +115,7 @@ final class SecuredZooKeeper implements AutoCloseable {
             for (String child : client.getChildren().forPath(path)) {
                 acls.putAll(acls(client, path + "/" + child));
             }
-            return acls;
+            return Collections.unmodifiableMap(acls);
         } catch (KeeperException.NoNodeException deletedMeanwhile) {
             return Map.of();
         }

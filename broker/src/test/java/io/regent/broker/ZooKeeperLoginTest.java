@@ -124,6 +124,7 @@ class ZooKeeperLoginTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @SuppressWarnings("ReferenceEquality") // A new session has a new client.
     void clientsLogInAgainAfterARejection(boolean overTls) throws Exception {
         Map<String, String> server = overTls ? serverTls(TestCertificates.broker()) : Map.of();
         Map<String, String> keys = with(login("kafka", PASSWORD), overTls ? tls(TestCertificates.client()) : Map.of());

@@ -65,9 +65,10 @@ class SecuredClusterTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
     void brokersWithTheirOwnCopyOfKafkaAcceptLoginsAndLeaveTheProvidersOfTheTest() throws Exception {
         // Registers the SCRAM of the test's copy first.
-        var unused = new ScramLoginModule();
+        var _ = new ScramLoginModule();
         ClusterPlan plan =
                 RegentCluster.builder().brokers(2).secure().topic("orders").plan();
         // Stays open: the brokers' shutdown hook loads classes from it.

@@ -102,7 +102,7 @@ public final class ControllerNode implements AutoCloseable {
         @Override
         public void after(long delayMs, Runnable task) {
             if (!closed) {
-                var unused = clock.schedule(() -> runTimer(task), delayMs, TimeUnit.MILLISECONDS);
+                var _ = clock.schedule(() -> runTimer(task), delayMs, TimeUnit.MILLISECONDS);
             }
         }
     }

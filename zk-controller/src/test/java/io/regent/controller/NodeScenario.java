@@ -117,7 +117,7 @@ final class NodeScenario {
         if (!election.role().equals(before)) {
             results.add("role " + election.role().getClass().getSimpleName());
         }
-        return results;
+        return List.copyOf(results);
     }
 
     private void apply(Words words) {

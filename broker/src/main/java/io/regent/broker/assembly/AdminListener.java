@@ -50,7 +50,7 @@ public final class AdminListener {
         ShutdownStack parts = new ShutdownStack();
         try {
             SecurityProviders.install(config);
-            var unused = new AdminListener(config, parts, parts.keep("sensors", new Metrics()));
+            var _ = new AdminListener(config, parts, parts.keep("sensors", new Metrics()));
             work.run();
         } finally {
             parts.closeAll();

@@ -143,7 +143,7 @@ public final class BrokerAssembly {
                 () -> ClusterConnection.open(config),
                 task -> Thread.ofPlatform().daemon().name("startup-zookeeper").start(task));
         parts.push("ZooKeeper session", () -> {
-            var unused = connecting.thenAccept(cluster -> cluster.connection().close());
+            var _ = connecting.thenAccept(cluster -> cluster.connection().close());
         });
         return connecting;
     }

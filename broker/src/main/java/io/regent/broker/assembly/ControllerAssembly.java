@@ -39,7 +39,7 @@ record ControllerAssembly(
         parts.push("controller", controller);
         // Stop when KRaft takes over, or this node would serve old metadata and write configurations
         // that KRaft does not see.
-        var unused = controller.replacedByKRaft().thenAccept(fail);
+        var _ = controller.replacedByKRaft().thenAccept(fail);
         controller.silenceMeter().ifPresent(meter -> {
             SilenceRecorder recorder = new SilenceRecorder(self.cluster().session(), self.id(), meter);
             parts.push("record of silences", recorder);

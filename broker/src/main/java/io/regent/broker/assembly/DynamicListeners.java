@@ -150,7 +150,7 @@ final class DynamicListeners implements DynamicConfig.Listener {
     private synchronized void followFiles() {
         if (!followsFiles && !ListenerStores.of(applied).isEmpty()) {
             followsFiles = true;
-            var unused = scheduler.schedule(
+            var _ = scheduler.schedule(
                     "store-files", this::reloadChangedFiles, FILE_CHECK_INTERVAL_MS, FILE_CHECK_INTERVAL_MS);
         }
     }

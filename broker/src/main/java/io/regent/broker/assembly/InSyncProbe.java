@@ -42,7 +42,7 @@ final class InSyncProbe {
             }
         };
         Future<?> checks = scheduler.schedule("in-sync-probe", step, CHECK_MS, CHECK_MS);
-        var unused = done.thenRun(() -> checks.cancel(false));
+        var _ = done.thenRun(() -> checks.cancel(false));
         return () -> done.complete(null);
     }
 

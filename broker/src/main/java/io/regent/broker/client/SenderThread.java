@@ -53,7 +53,7 @@ final class SenderThread {
     /** See {@link AsyncSender#send}. */
     CompletableFuture<AbstractResponse> send(Node to, AbstractRequest.Builder<? extends AbstractRequest> request) {
         CompletableFuture<AbstractResponse> response = new CompletableFuture<>();
-        var unused = response.whenComplete((body, failure) -> {
+        var _ = response.whenComplete((body, failure) -> {
             if (response.isCancelled()) {
                 sender.wakeup();
             }
@@ -106,6 +106,6 @@ final class SenderThread {
     }
 
     void awaitStopped(Duration timeout) throws InterruptedException {
-        var unused = thread.join(timeout);
+        var _ = thread.join(timeout);
     }
 }

@@ -85,7 +85,7 @@ final class Waiter implements AutoCloseable {
     Route await(CompletableFuture<Route> lookUp) throws IOException {
         if (!lookUp.isDone()) {
             unwatch();
-            var unused = lookUp.whenComplete((route, failure) -> wakeup());
+            var _ = lookUp.whenComplete((route, failure) -> wakeup());
         }
         while (!lookUp.isDone()) {
             selector.select(ready -> {}, remainingMs(time.milliseconds()));

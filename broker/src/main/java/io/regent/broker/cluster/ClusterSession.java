@@ -134,6 +134,7 @@ public final class ClusterSession implements ZkSession {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void confirm(ZkHandle handle) {
         checksInVain = 0;
         if (lost) {
@@ -165,6 +166,7 @@ public final class ClusterSession implements ZkSession {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void checkLater(ZkHandle handle) {
         int number = checks;
         session.thread().schedule(RETRY_MS, () -> {

@@ -31,7 +31,7 @@ public final class LogDirFailureNotifier {
 
     /** Creates the notification. If the reply is lost, there may be two, which does no harm. */
     public void announce() {
-        var unused = RetriedCall.call(
+        var _ = RetriedCall.call(
                         session,
                         handle -> handle.create(
                                 LogDirEventZnode.SEQUENCE_PATH,

@@ -125,7 +125,7 @@ public final class VersionedConfigReader {
             path = path.substring(0, path.lastIndexOf('/'));
             above.add(path);
         }
-        return above;
+        return List.copyOf(above);
     }
 
     private static VersionedConfig absent(EntityType type, String name, Map<String, Znode> evidence) {

@@ -7,6 +7,7 @@ import io.regent.broker.config.UnappliedSetting.Scope;
 import io.regent.broker.log.SafeValues;
 import io.regent.broker.log.manager.LogManagerSettings;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -271,14 +272,14 @@ public final class DynamicConfig {
                 }
             }
         } while (refused.size() < countBefore);
-        return refused;
+        return Collections.unmodifiableSet(refused);
     }
 
     private Optional<String> problem(StoredLayer cluster, StoredLayer broker) {
         try {
             AbstractConfig next = effective(layers.fixed(), cluster.values(), broker.values());
             // Some keys have a narrower range as defaults of topics than as keys of a broker.
-            var unused = LogManagerSettings.from(next);
+            var _ = LogManagerSettings.from(next);
             listeners.forEach(listener -> listener.validate(next));
             return Optional.empty();
         } catch (RuntimeException invalid) {

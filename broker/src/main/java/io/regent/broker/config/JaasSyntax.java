@@ -14,7 +14,7 @@ public final class JaasSyntax {
     /** Why Kafka's parser refuses a JAAS entry. Its own message may quote a part of a password. */
     public static Optional<String> problem(String key, Password entry) {
         try {
-            var unused = JaasContext.loadClientContext(Map.of(SaslConfigs.SASL_JAAS_CONFIG, entry));
+            var _ = JaasContext.loadClientContext(Map.of(SaslConfigs.SASL_JAAS_CONFIG, entry));
             return Optional.empty();
         } catch (RuntimeException refused) {
             boolean disallowed =

@@ -95,7 +95,7 @@ public final class PluginClasses {
     /** Why a class cannot be a plug-in of this kind; empty if it can. */
     public static Optional<String> problem(String key, String name, Class<?> kind) {
         try {
-            var unused = Utils.loadClass(name, kind).getDeclaredConstructor();
+            var _ = Utils.loadClass(name, kind).getDeclaredConstructor();
             return Optional.empty();
         } catch (ClassNotFoundException e) {
             return Optional.of(key + "=" + name + ": there is no such class on the class path");

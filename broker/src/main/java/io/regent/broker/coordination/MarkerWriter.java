@@ -65,13 +65,13 @@ final class MarkerWriter implements MarkerWrites.Leader {
         Map<TopicPartition, MemoryRecords> records = new HashMap<>();
         outcomes.forEach((partition, outcome) -> {
             if (partition.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
-                var unused = endInGroups(partition, marker).thenAccept(outcome::complete);
+                var _ = endInGroups(partition, marker).thenAccept(outcome::complete);
             } else {
                 records.put(partition, recordsOf(marker));
             }
         });
         if (!records.isEmpty()) {
-            var unused = appends.append(AppendRequest.ofMarker(timeoutMs, records))
+            var _ = appends.append(AppendRequest.ofMarker(timeoutMs, records))
                     .thenAccept(written -> written.forEach(
                             (partition, result) -> outcomes.get(partition).complete(known(result.error))));
         }

@@ -143,7 +143,7 @@ final class RemoteVerifier {
             pending = sender.send(coordinator, request(sent));
             backlog.response = pending;
         }
-        var unused = pending.whenComplete((response, failure) -> {
+        var _ = pending.whenComplete((response, failure) -> {
             complete(sent, (AddPartitionsToTxnResponse) response, failure);
             sendNext(coordinator);
         });

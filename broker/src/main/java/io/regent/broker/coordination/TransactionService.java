@@ -169,7 +169,7 @@ public final class TransactionService implements LeadershipListener, AutoCloseab
         CompletableFuture<Map<Long, Map<TopicPartition, Errors>>> errors =
                 response.thenApply(body -> ((WriteTxnMarkersResponse) body).errorsByProducerId());
         // A dependent future does not pass its cancellation on by itself.
-        var unused = errors.whenComplete((all, failure) -> response.cancel(false));
+        var _ = errors.whenComplete((all, failure) -> response.cancel(false));
         return errors;
     }
 

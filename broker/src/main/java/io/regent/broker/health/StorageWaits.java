@@ -33,7 +33,7 @@ public record StorageWaits(Set<TopicPartition> partitions, List<HealthFinding> p
             for (int id :
                     image.comparisons().of(partition).orElseThrow().awaited().toList()) {
                 partitions.add(new TopicPartition(partition.topic(), partition.partition()));
-                byAwaited.computeIfAbsent(id, unused -> new ArrayList<>()).add(partition);
+                byAwaited.computeIfAbsent(id, _ -> new ArrayList<>()).add(partition);
             }
         }
         return new StorageWaits(

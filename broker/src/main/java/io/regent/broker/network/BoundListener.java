@@ -32,7 +32,7 @@ record BoundListener(Endpoint endpoint, Channel socket, ListenerThreads threads,
         if (settings.socketReceiveBufferBytes() > 0) {
             socket.config().setOption(ChannelOption.SO_RCVBUF, settings.socketReceiveBufferBytes());
         }
-        var unused = threads.acceptor().register(socket).syncUninterruptibly();
+        var _ = threads.acceptor().register(socket).syncUninterruptibly();
         boolean anyHost = endpoint.host().isEmpty();
         ChannelFuture bound = socket.bind(
                         anyHost

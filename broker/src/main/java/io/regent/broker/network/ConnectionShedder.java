@@ -125,7 +125,7 @@ final class ConnectionShedder {
 
     /** Closes connections if the logs have grown into their budget. It is called regularly. */
     synchronized void trim(long nowNs) {
-        var unused = shed(0, nowNs);
+        var _ = shed(0, nowNs);
     }
 
     @GuardedBy("this")

@@ -37,7 +37,7 @@ final class OpenConnections {
         Optional<ConnectionMetrics> measured = Optional.ofNullable(metrics.get(listener));
         measured.ifPresent(sensors -> sensors.created().record());
         open.put(channel, new Open(listener, connection));
-        var unused = channel.closeFuture().addListener(closed -> {
+        var _ = channel.closeFuture().addListener(closed -> {
             open.remove(channel);
             measured.ifPresent(sensors -> sensors.closed().record());
         });
@@ -47,7 +47,7 @@ final class OpenConnections {
     private static void countBySoftware(Channel channel, RequestDecoder decoder, SoftwareConnections bySoftware) {
         SoftwareConnections.Counted counted = bySoftware.newConnection(decoder::software);
         decoder.watchSoftware(counted::update);
-        var unused = channel.closeFuture().addListener(closed -> counted.close());
+        var _ = channel.closeFuture().addListener(closed -> counted.close());
     }
 
     /** Keeps a late registration from leaving a bean behind, once the server has closed. */
@@ -97,7 +97,7 @@ final class OpenConnections {
                 .forEach(channel -> {
                     LOG.info("Closing the connection from {}: max.connections is exceeded", channel.remoteAddress());
                     open.remove(channel);
-                    var unused = channel.close();
+                    var _ = channel.close();
                 });
     }
 }

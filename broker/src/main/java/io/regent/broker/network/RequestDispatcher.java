@@ -146,7 +146,7 @@ final class RequestDispatcher {
 
             @Override
             public void runElsewhere() {
-                var unused = threads.execute(() -> runMeasured(work), true);
+                var _ = threads.execute(() -> runMeasured(work), true);
             }
         };
         if (!connection.peer().wasQuick()
@@ -157,7 +157,7 @@ final class RequestDispatcher {
 
     /** Runs the work on a handler thread. */
     void execute(Runnable work) {
-        var unused = threads.execute(() -> runMeasured(work), false);
+        var _ = threads.execute(() -> runMeasured(work), false);
     }
 
     private void runMeasured(Runnable work) {
@@ -212,7 +212,7 @@ final class RequestDispatcher {
     }
 
     private void continueLater(Exchange exchange, Exchange.Continuation continuation) {
-        var unused = continuation.awaited().whenComplete((done, failure) -> {
+        var _ = continuation.awaited().whenComplete((done, failure) -> {
             if (!threads.execute(() -> step(exchange, continuation.work()), handler.isQuick(exchange.apiKey()))) {
                 exchange.releaseMemory();
             }

@@ -246,7 +246,7 @@ public final class RequestServer implements AutoCloseable {
                 .filter(ListenerSettings::interBroker)
                 .findFirst()
                 .orElse(settings.listeners().getFirst());
-        var unused = bound.get(lasting.name())
+        var _ = bound.get(lasting.name())
                 .threads()
                 .acceptor()
                 .scheduleAtFixedRate(
@@ -395,7 +395,7 @@ public final class RequestServer implements AutoCloseable {
                     var unusedClose = channel.flush().close();
                 });
         shedder.add(counted);
-        var unused = channel.closeFuture().addListener(closed -> {
+        var _ = channel.closeFuture().addListener(closed -> {
             shedder.remove(counted);
             quotas.release(listener.name(), peer);
         });

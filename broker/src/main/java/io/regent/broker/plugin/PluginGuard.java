@@ -51,6 +51,7 @@ public final class PluginGuard {
     }
 
     /** Returns a view of the plug-in that logs each failure, and then reacts. */
+    @SuppressWarnings("ReferenceEquality") // This is the equals method of a proxy.
     public <T> T view(Class<T> kind, T plugin, Reaction reaction) {
         return kind.cast(Proxy.newProxyInstance(
                 kind.getClassLoader(), new Class<?>[] {kind}, (view, method, arguments) -> {

@@ -83,7 +83,7 @@ public record WriteObstacles(
                     .filter(announced -> announced.isr().contains(brokerId))
                     .flatMap(announced ->
                             of(new TopicPartition(topic.name(), announced.partition()), announced).stream())
-                    .forEach(obstacle -> topics.computeIfAbsent(obstacle, unused -> new ArrayList<>())
+                    .forEach(obstacle -> topics.computeIfAbsent(obstacle, _ -> new ArrayList<>())
                             .add(topic.name()));
         }
         return Stream.concat(

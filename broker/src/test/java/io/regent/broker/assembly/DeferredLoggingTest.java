@@ -23,7 +23,7 @@ class DeferredLoggingTest {
     private final class StalledAppender extends AppenderBase<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {
-            var unused = Uninterruptibles.awaitUninterruptibly(disk, Duration.ofSeconds(5));
+            var _ = Uninterruptibles.awaitUninterruptibly(disk, Duration.ofSeconds(5));
             lines.add(event.getFormattedMessage());
         }
     }

@@ -73,7 +73,7 @@ class SenderAddressTest {
 
     @Test
     void eachAddressIsTriedAndAFailureNamesIt() throws IOException {
-        try (SilentAddress unused = new SilentAddress("127.0.0.2", named.port())) {
+        try (SilentAddress _ = new SilentAddress("127.0.0.2", named.port())) {
             create(700, host -> addresses("127.0.0.2", "127.0.0.3", "127.0.0.1"));
             assertThatThrownBy(this::send).hasMessageContainingAll("pod.test", "127.0.0.2", "within 700 ms");
             assertThatThrownBy(this::send).hasMessageContainingAll("pod.test", "127.0.0.3");
@@ -83,7 +83,7 @@ class SenderAddressTest {
 
     @Test
     void anAttemptAtASilentAddressEndsWhenTheNameHasAnother() throws IOException {
-        try (SilentAddress unused = new SilentAddress("127.0.0.2", named.port())) {
+        try (SilentAddress _ = new SilentAddress("127.0.0.2", named.port())) {
             create(PATIENT_MS, movingFrom("127.0.0.2"));
             assertThatThrownBy(this::send).hasMessageContainingAll("127.0.0.2", "has another address");
             send();
@@ -92,7 +92,7 @@ class SenderAddressTest {
 
     @Test
     void aRequestOverASilentConnectionEndsWhenTheNameHasAnotherAddress() throws IOException {
-        try (ServerSocket unused = new ServerSocket(named.port(), 10, InetAddresses.forString("127.0.0.2"))) {
+        try (ServerSocket _ = new ServerSocket(named.port(), 10, InetAddresses.forString("127.0.0.2"))) {
             create(PATIENT_MS, movingFrom("127.0.0.2"));
             assertThatThrownBy(this::send).hasMessageContainingAll("127.0.0.2", "has another address");
             send();

@@ -74,7 +74,7 @@ public final class FakePeer implements AutoCloseable {
         AbstractResponse response = request.header().apiKey() == ApiKeys.WRITE_TXN_MARKERS
                 ? written(request.body(WriteTxnMarkersRequest.class))
                 : verified(request.body(AddPartitionsToTxnRequest.class));
-        var unused = released.thenRun(() -> request.reply(response));
+        var _ = released.thenRun(() -> request.reply(response));
         received.add(request);
     }
 

@@ -71,7 +71,7 @@ class RemoteVerifierTest {
 
     @Test
     void twoOwnersOfAnIdAreAskedForOneAfterTheOther() {
-        var unused = ask(PRODUCER, STOCK);
+        var _ = ask(PRODUCER, STOCK);
         CompletableFuture<Map<TopicPartition, Errors>> fenced = ask(PRODUCER, ORDERS);
         CompletableFuture<Map<TopicPartition, Errors>> successor = ask(SUCCESSOR, ORDERS);
         sent.get(0).answer(Errors.NONE);
@@ -118,7 +118,7 @@ class RemoteVerifierTest {
 
     @Test
     void anIdWhoseCoordinatorStaysIsVerifiedAfterAnotherHasMoved() {
-        var unused = ask(PRODUCER, ORDERS);
+        var _ = ask(PRODUCER, ORDERS);
         CompletableFuture<Map<TopicPartition, Errors>> stays =
                 link.verify(COORDINATOR, "stays", PRODUCER, Set.of(STOCK));
 
@@ -131,7 +131,7 @@ class RemoteVerifierTest {
     @Test
     void aResponseIsConvertedOnceHoweverManyTransactionsItHas() {
         for (int number = 0; number < 100; number++) {
-            var unused = link.verify(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS));
+            var _ = link.verify(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS));
         }
         sent.get(0).answer(Errors.NONE);
         AtomicInteger conversions = new AtomicInteger();
@@ -149,7 +149,7 @@ class RemoteVerifierTest {
 
     @Test
     void onlySoManyVerificationsWaitForACoordinatorThatHangs() {
-        var unused = ask(PRODUCER, ORDERS);
+        var _ = ask(PRODUCER, ORDERS);
         List<CompletableFuture<Map<TopicPartition, Errors>>> waiting = IntStream.range(0, RemoteVerifier.MAX_WAITING)
                 .mapToObj(number -> link.verify(COORDINATOR, "id-" + number, PRODUCER, Set.of(ORDERS)))
                 .toList();

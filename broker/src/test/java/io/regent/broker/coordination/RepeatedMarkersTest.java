@@ -77,7 +77,7 @@ class RepeatedMarkersTest {
     @ParameterizedTest
     @FieldSource("PARTITIONS")
     void theNextTransactionGetsAMarkerOfItsOwn(TopicPartition partition) {
-        var unused = broker.handle(writeTo(partition));
+        var _ = broker.handle(writeTo(partition));
         awaitLogEnd(partition, 2);
 
         confirm(partition);

@@ -138,7 +138,7 @@ class TransactionsAcrossBrokersTest {
             producer.beginTransaction();
             write(producer, KEPT.topic(), GONE);
             second.shutdown();
-            var unused = admin.deleteTopics(List.of(GONE));
+            var _ = admin.deleteTopics(List.of(GONE));
             await().atMost(SOON).until(() -> !admin.listTopics().names().get().contains(GONE));
 
             producer.commitTransaction();

@@ -131,7 +131,7 @@ class TransactionsTest {
                 producer.beginTransaction();
                 Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
                 for (ConsumerRecord<String, String> read : records) {
-                    var unused = producer.send(new ProducerRecord<>("output", read.partition(), null, "copy"));
+                    var _ = producer.send(new ProducerRecord<>("output", read.partition(), null, "copy"));
                     offsets.put(
                             new TopicPartition(read.topic(), read.partition()),
                             new OffsetAndMetadata(read.offset() + 1));
@@ -255,7 +255,7 @@ class TransactionsTest {
             latest.put(new TopicPartition(topic, partition), OffsetSpec.latest());
         }
         return admin.listOffsets(latest, new ListOffsetsOptions(level)).all().get().entrySet().stream()
-                .sorted(Comparator.comparing(entry -> entry.getKey().partition()))
+                .sorted(Comparator.comparingInt(entry -> entry.getKey().partition()))
                 .map(entry -> entry.getValue().offset())
                 .toList();
     }

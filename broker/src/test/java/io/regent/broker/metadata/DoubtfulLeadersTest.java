@@ -40,7 +40,7 @@ class DoubtfulLeadersTest {
                 .setIsr(List.of(1, 2))
                 .setReplicas(List.of(1, 2))
                 .setOfflineReplicas(List.of());
-        var unused = cache.update(new UpdateMetadataRequest.Builder(
+        var _ = cache.update(new UpdateMetadataRequest.Builder(
                         (short) 8,
                         7,
                         3,

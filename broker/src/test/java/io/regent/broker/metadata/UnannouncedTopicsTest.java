@@ -41,7 +41,7 @@ class UnannouncedTopicsTest {
             new UnannouncedTopics(cache, List.of("orders", "bills"), nowNanos::get, 60_000);
 
     private void announce(List<UpdateMetadataPartitionState> partitions) {
-        var unused = cache.update(new UpdateMetadataRequest.Builder(
+        var _ = cache.update(new UpdateMetadataRequest.Builder(
                         (short) 8, 7, 3, 100, partitions, List.of(new UpdateMetadataBroker().setId(2)), IDS)
                 .build());
     }

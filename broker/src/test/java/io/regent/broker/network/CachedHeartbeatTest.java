@@ -68,6 +68,10 @@ class CachedHeartbeatTest {
 
     @Test
     void aLaterHeartbeatGetsTheSameResponseWithoutTheHandler() {
+        awaitACachedResponse();
+    }
+
+    private void awaitACachedResponse() {
         // The handler's thread may not have returned from the previous heartbeat yet.
         await().untilAsserted(() -> {
             int before = handled.get();
@@ -90,7 +94,7 @@ class CachedHeartbeatTest {
 
     @Test
     void aLaterHeartbeatWaitsWhileTheDiskHasStalled() throws IOException {
-        aLaterHeartbeatGetsTheSameResponseWithoutTheHandler();
+        awaitACachedResponse();
         server.setAvailability(Availability.SILENT);
 
         assertHeartbeatWaitsFor(() -> server.setAvailability(Availability.FULL));

@@ -256,6 +256,7 @@ final class LargestRequests {
         };
     }
 
+    @SuppressWarnings("ReferenceEquality") // Kafka has one object for each of these types.
     private static Writer value(Type type, byte[][] texts) {
         if (type == Type.STRING || type == Type.NULLABLE_STRING) {
             return (index, out) ->

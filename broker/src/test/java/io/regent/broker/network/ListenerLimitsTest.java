@@ -198,7 +198,7 @@ class ListenerLimitsTest {
     void aConnectionBeyondTheLimitOfItsAddressIsClosedOnlyAfterAPause() throws Exception {
         try (TestServer limited = new TestServer(
                         SocketTransport.preferred(), request -> {}, Map.of("max.connections.per.ip", "1"));
-                TestClient unused = limited.connect()) {
+                TestClient _ = limited.connect()) {
             for (int attempt = 0; attempt < 3; attempt++) {
                 long startNs = System.nanoTime();
                 try (TestClient refused = limited.connect()) {

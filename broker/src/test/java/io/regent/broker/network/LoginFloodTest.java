@@ -166,7 +166,7 @@ class LoginFloodTest {
         public static void main(String[] args) throws Exception {
             Map<String, String> keys = new HashMap<>();
             Arrays.stream(args).skip(1).map(arg -> arg.split("=", 2)).forEach(pair -> keys.put(pair[0], pair[1]));
-            try (SecuredServer unused = new SecuredServer(SecurityProtocol.forName(args[0]), keys)) {
+            try (SecuredServer _ = new SecuredServer(SecurityProtocol.forName(args[0]), keys)) {
                 System.out.println("serving");
                 System.in.readAllBytes();
             }

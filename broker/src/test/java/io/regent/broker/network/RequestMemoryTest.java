@@ -183,7 +183,7 @@ class RequestMemoryTest {
         try (ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < producers; i++) {
                 TestClient producer = connect();
-                var unused = senders.submit(() -> {
+                var _ = senders.submit(() -> {
                     producer.sendRaw(beginning);
                     begun.await();
                     producer.sendRaw(new byte[] {request[request.length - 1]});

@@ -42,7 +42,7 @@ final class SecuredServer implements AutoCloseable {
     private volatile RequestHandler handler = this::respond;
 
     SecuredServer(SecurityProtocol protocol, Map<String, String> overrides) throws Exception {
-        this(protocol, overrides, SocketTransport.preferred(), unused -> {});
+        this(protocol, overrides, SocketTransport.preferred(), _ -> {});
     }
 
     SecuredServer(

@@ -101,7 +101,7 @@ public final class TestClient implements AutoCloseable {
                 .setClientId(CLIENT_ID);
         sendFrame(RequestUtils.serialize(header, (short) 2, request, (short) version));
         ByteBuffer frame = receiveFrame();
-        var unused = ResponseHeader.parse(frame, (short) 1);
+        var _ = ResponseHeader.parse(frame, (short) 1);
         response.read(new ByteBufferAccessor(frame), (short) version);
         return response;
     }

@@ -191,7 +191,7 @@ class TlsListenerTest {
         new Random(1).nextBytes(value);
         MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value));
         try (TestSegment segment = new TestSegment(directory);
-                SecuredServer server = new SecuredServer(SSL, Map.of(), transport, unused -> {});
+                SecuredServer server = new SecuredServer(SSL, Map.of(), transport, _ -> {});
                 JavaClient client = server.connect(Map.of())) {
             segment.file().append(records);
             CountDownLatch replied = new CountDownLatch(1);
@@ -225,7 +225,7 @@ class TlsListenerTest {
     void requestsThatAreSentAheadArriveInOrderAlthoughTheClientClosesItsSide(SocketTransport transport)
             throws Exception {
         int count = 300;
-        try (SecuredServer server = new SecuredServer(SSL, Map.of(), transport, unused -> {});
+        try (SecuredServer server = new SecuredServer(SSL, Map.of(), transport, _ -> {});
                 SSLSocket socket = socketTo(server)) {
             // Such a request is not decoded before the previous one is complete, so pieces of a read pile up.
             AbstractRequest request = new MetadataRequest.Builder(List.of("t".repeat(5_000)), false).build();

@@ -344,7 +344,7 @@ class ClientQuotasTest {
         SlowPoller live = new SlowPoller();
         for (int round = 1; round <= 100; round++) {
             for (int second = 0; second < 4; second++) {
-                var unused = replay(200_000);
+                var _ = replay(200_000);
                 time.sleep(1_000);
             }
             live.poll(round * 400_000L - live.bytes);

@@ -137,7 +137,7 @@ class AcksOneTest {
     void aHealthyFollowerGetsMoreTimeForItsFirstFetchInAnEpoch() {
         lead(1, 2);
         broker.lead(6, 1, 2);
-        var unused = produce(broker, 1, "a");
+        var _ = produce(broker, 1, "a");
 
         hasWaited(ACKS_ONE_WAIT_MS);
         assertThat(broker.controller.waiting()).isZero();

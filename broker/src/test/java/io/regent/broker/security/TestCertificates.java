@@ -97,8 +97,7 @@ public final class TestCertificates {
     private static synchronized Identity issue(Order order) {
         return ISSUED.computeIfAbsent(
                 order,
-                unused ->
-                        io(() -> authority(order.authority()).issue(order.subject(), order.names(), order.validity())));
+                _ -> io(() -> authority(order.authority()).issue(order.subject(), order.names(), order.validity())));
     }
 
     private static synchronized LocalAuthority authority(String name) {

@@ -53,7 +53,7 @@ public final class GroupMembers {
                     config,
                     arguments[1],
                     () -> {
-                        var unused = over.completeOnTimeout(null, VISIT.toMillis(), TimeUnit.MILLISECONDS);
+                        var _ = over.completeOnTimeout(null, VISIT.toMillis(), TimeUnit.MILLISECONDS);
                     },
                     over::isDone);
             Thread.sleep(VISIT);

@@ -103,7 +103,7 @@ class SharedQuotaIT {
         cluster.create(new NewTopic("backlog", 1, (short) 1));
         try (var producer = producer(cluster.bootstrap())) {
             for (int i = 0; i < BACKLOG_RECORDS; i++) {
-                var unused = producer.send(new ProducerRecord<>("backlog", "x".repeat(10_000)));
+                var _ = producer.send(new ProducerRecord<>("backlog", "x".repeat(10_000)));
             }
         }
     }

@@ -136,7 +136,7 @@ class TransactionsUnderElectionsIT {
                 transaction++;
                 producer.beginTransaction();
                 for (int partition = 0; partition < PARTITIONS; partition++) {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             new ProducerRecord<>(TOPIC, partition, null, value(number, transaction, partition)));
                 }
                 if (sendsOffsets(number)) {

@@ -74,7 +74,7 @@ class ContainerIT {
                     .contains("first");
 
             Files.move(container.path("data/log/regent-zookeeper"), container.path("lost"));
-            var unused = container.shell("regent topic create a b c --timeout 5s" + bootstrap
+            var _ = container.shell("regent topic create a b c --timeout 5s" + bootstrap
                     + " && regent topic delete a b c --timeout 5s" + bootstrap);
             assertThat(container.awaitExitCode()).isOne();
             assertThat(container.log()).contains("the container's ZooKeeper has failed");

@@ -127,7 +127,7 @@ final class HandRunContainer implements AutoCloseable {
     /** Sends SIGTERM, and waits for the end. */
     void stop() throws InterruptedException {
         server.destroy();
-        var unused = awaitExitCode();
+        var _ = awaitExitCode();
     }
 
     int awaitExitCode() throws InterruptedException {

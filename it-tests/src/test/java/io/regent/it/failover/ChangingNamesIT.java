@@ -122,7 +122,7 @@ class ChangingNamesIT {
             long epoch = cluster.brokerEpochOf(3);
             cluster.kill(3);
             cluster.awaitIsr("moved", 2);
-            try (SilentAddress unused = silence("127.0.0.23", BROKER_PORT)) {
+            try (SilentAddress _ = silence("127.0.0.23", BROKER_PORT)) {
                 int logged = cluster.logOf(1).length();
                 listenAt(3, "127.0.0.33");
                 cluster.startBroker(3);
@@ -154,7 +154,7 @@ class ChangingNamesIT {
             List<Long> epochs = epochs();
             cluster.stopZooKeeper();
             zooKeeper.close();
-            try (SilentAddress unused = silence("127.0.0.11", ZOOKEEPER_PORT)) {
+            try (SilentAddress _ = silence("127.0.0.11", ZOOKEEPER_PORT)) {
                 cluster.startZooKeeper();
                 serveZooKeeperAt("127.0.0.12");
                 Thread.sleep(DNS_DELAY);

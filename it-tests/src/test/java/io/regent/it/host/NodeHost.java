@@ -94,7 +94,7 @@ public final class NodeHost {
                 .toList();
         long deadlineNanos = System.nanoTime() + THREAD_END_TIMEOUT.toNanos();
         for (Thread thread : threads) {
-            var unused = thread.join(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+            var _ = thread.join(Duration.ofNanos(deadlineNanos - System.nanoTime()));
         }
         return threads.stream().filter(Thread::isAlive).map(Thread::getName).toList();
     }

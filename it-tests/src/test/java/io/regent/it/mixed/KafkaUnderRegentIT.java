@@ -123,11 +123,15 @@ class KafkaUnderRegentIT {
     @Tag("long")
     @RepeatedTest(4)
     void everyIsrIsFullAgainEachTimeThatAllWereKilled() throws Exception {
-        everyIsrIsFullAgainAfterAllBrokersAndZooKeeperWereKilledAtOnce();
+        killAllAndAwaitFullIsrs();
     }
 
     @Test
     void everyIsrIsFullAgainAfterAllBrokersAndZooKeeperWereKilledAtOnce() throws Exception {
+        killAllAndAwaitFullIsrs();
+    }
+
+    private void killAllAndAwaitFullIsrs() throws Exception {
         createTopic();
         try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
             load.awaitMore(200);

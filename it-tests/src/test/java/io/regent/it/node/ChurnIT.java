@@ -105,7 +105,7 @@ class ChurnIT {
             var unusedExpiry =
                     clients.schedule(this::expireProducers, WITH_DEFAULT_EXPIRY.toSeconds(), TimeUnit.SECONDS);
             churn("run", 10_000 * PERCENT, 1_000 * PERCENT, 50 * PERCENT);
-            var unused = usage("at the end of the load");
+            var _ = usage("at the end of the load");
             expireProducers().all().get();
             Awaitility.await("the expiry of all that the clients have left")
                     .atMost(Duration.ofMinutes(5))

@@ -195,7 +195,7 @@ class ShortLivedProducersIT {
     private String health() {
         StringWriter out = new StringWriter();
         String[] arguments = {"health", "--bootstrap-server=" + cluster.bootstrap()};
-        var unused = Main.run(arguments, new PrintWriter(out), new PrintWriter(out));
+        var _ = Main.run(arguments, new PrintWriter(out), new PrintWriter(out));
         return out.toString().replaceAll("\\s+", " ");
     }
 }

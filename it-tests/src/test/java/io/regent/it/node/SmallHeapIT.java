@@ -111,8 +111,7 @@ class SmallHeapIT {
                 .atMost(FILL_TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> {
-                    var unused =
-                            admin.alterConsumerGroupOffsets(Uuid.randomUuid().toString(), offsets);
+                    var _ = admin.alterConsumerGroupOffsets(Uuid.randomUuid().toString(), offsets);
                     return !broker.isAlive();
                 });
 
@@ -125,7 +124,7 @@ class SmallHeapIT {
     void aBrokerWith256MegabytesSurvivesTheMostEntriesAndRespondsToRequestsFor200000Topics() throws Exception {
         start("-Xmx256m");
         try {
-            var unused = errorsOf(new MetadataRequest.Builder(names(600_000), false).build());
+            var _ = errorsOf(new MetadataRequest.Builder(names(600_000), false).build());
         } catch (IOException dropped) {
             // No cluster has so many topics. The limit of unread responses may close the connection.
             assertThat(output()).doesNotContain("its lists have more than");

@@ -44,7 +44,7 @@ class YammerReportersIT {
                         ClassPath.parse(PeerProcess.libraries("kafka-3.9") + "/*"),
                         ClassPath.parse(System.getProperty("java.class.path")),
                         getClass().getClassLoader());
-                YammerReporters unused = KafkasClasses.within(jars, () -> new YammerReporters(config, "cluster"))) {
+                YammerReporters _ = KafkasClasses.within(jars, () -> new YammerReporters(config, "cluster"))) {
             assertThat(ManagementFactory.getPlatformMBeanServer().isRegistered(bean))
                     .isTrue();
             await().atMost(Duration.ofSeconds(60))

@@ -174,7 +174,7 @@ final class DeletedKeys implements AutoCloseable {
 
     private void write(String key, String value) {
         // A failed send makes the commit fail.
-        var unused = producer.orElseThrow().send(new ProducerRecord<>(TOPIC, key, value));
+        var _ = producer.orElseThrow().send(new ProducerRecord<>(TOPIC, key, value));
     }
 
     private void writeOffset(TopicPartition partition) {

@@ -121,6 +121,6 @@ final class Ledger {
     }
 
     private NavigableMap<Long, Committed> logOf(TopicPartition partition) {
-        return logs.computeIfAbsent(partition, unused -> new TreeMap<>());
+        return logs.computeIfAbsent(partition, _ -> new TreeMap<>());
     }
 }

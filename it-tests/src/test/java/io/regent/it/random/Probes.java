@@ -57,7 +57,7 @@ final class Probes {
     }
 
     List<Written> acknowledged(Placement partition) {
-        return acknowledged.computeIfAbsent(partition, unused -> new ArrayList<>());
+        return acknowledged.computeIfAbsent(partition, _ -> new ArrayList<>());
     }
 
     /** Those of these partitions whose last record has got a wrong time from its leader. */

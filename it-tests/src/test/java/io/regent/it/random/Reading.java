@@ -53,6 +53,6 @@ final class Reading {
     }
 
     private BitSet seenOf(TopicPartition partition) {
-        return seen.computeIfAbsent(partition, unused -> new BitSet());
+        return seen.computeIfAbsent(partition, _ -> new BitSet());
     }
 }

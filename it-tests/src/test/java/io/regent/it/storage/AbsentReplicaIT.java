@@ -260,7 +260,7 @@ class AbsentReplicaIT {
     private String health() {
         StringWriter out = new StringWriter();
         String[] arguments = {"health", "--bootstrap-server=127.0.0.1:" + cluster.portOf(1)};
-        var unused = Main.run(arguments, new PrintWriter(out), new PrintWriter(out));
+        var _ = Main.run(arguments, new PrintWriter(out), new PrintWriter(out));
         return out.toString().replaceAll("\\s+", " ");
     }
 

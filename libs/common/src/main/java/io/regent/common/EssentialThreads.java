@@ -40,7 +40,7 @@ public final class EssentialThreads extends ThreadGroup {
     private static final EssentialThreads NONE = new EssentialThreads("no node");
 
     static {
-        var unused = NONE.stopWatching();
+        var _ = NONE.stopWatching();
     }
 
     /** @param failure the reason to report. It is allocated in advance, because the heap may be full later */
@@ -149,6 +149,7 @@ public final class EssentialThreads extends ThreadGroup {
     }
 
     /** Whether this thread or task is watched. */
+    @SuppressWarnings("ReferenceEquality") // Equal subjects are still watched separately.
     public synchronized boolean isWatched(Object subject) {
         return watched.stream().anyMatch(each -> each.subject == subject);
     }

@@ -17,6 +17,8 @@ public final class Invariant {
     private Invariant() {}
 
     /** @param values replace each {@code %s} in the message */
+    // Only %s is replaced, and leniently, so this is no format of String.format.
+    @SuppressWarnings("AnnotateFormatMethod")
     public static void check(boolean condition, String message, Object... values) {
         if (!condition) {
             throw violated(Strings.lenientFormat(message, values));

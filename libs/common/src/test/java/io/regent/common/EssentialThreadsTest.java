@@ -19,7 +19,7 @@ class EssentialThreadsTest {
 
     @AfterEach
     void stop() {
-        var unused = threads.stopWatching();
+        var _ = threads.stopWatching();
     }
 
     private String reportedFailure() throws Exception {
@@ -46,7 +46,7 @@ class EssentialThreadsTest {
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
                 1, threads.watching(new DefaultThreadFactory("network")), NioIoHandler.newFactory());
 
-        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
 
         assertThat(reportedFailure()).startsWith("its thread network-");
     }

@@ -17,6 +17,7 @@ public final class ShippedAlerts {
     private static final Pattern ALERT = Pattern.compile("alertname=\"(\\w+)\"");
 
     /** This test expects no alert, so promtool prints those that fire. */
+    @SuppressWarnings("InlineFormatString") // The file's layout is easier to read outside the method.
     private static final String TEST = """
             rule_files: ['%s']
             tests:

@@ -37,6 +37,7 @@ final class HelpOverview {
               regent cluster up   Start a local cluster. Other commands use it by default.
             """;
 
+    @SuppressWarnings("InlineFormatString") // The text is easier to read outside the method.
     private static final String CLOSING = """
 
             For your own cluster, give -b HOST:PORT, or set %s,

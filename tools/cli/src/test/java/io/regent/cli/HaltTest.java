@@ -47,7 +47,7 @@ class HaltTest {
         private Victim() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            var unused = Halt.install();
+            var _ = Halt.install();
             var library = LoggerFactory.getLogger("library");
             String how = arguments[0];
             library.warn(how, new IllegalStateException("Other exceptions do not end the process"));

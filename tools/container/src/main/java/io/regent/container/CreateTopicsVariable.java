@@ -29,7 +29,7 @@ final class CreateTopicsVariable {
         // The value of a key loses its final line break, which is a common separator. So the separator is read from the
         // variable itself.
         String separator = draft.variable(VARIABLE + "_SEPARATOR").orElse(",");
-        var unused = draft.take(VARIABLE + "_SEPARATOR");
+        var _ = draft.take(VARIABLE + "_SEPARATOR");
         // Compose passes on the shell's way to write a line break as it stands.
         CharMatcher separators = separator.contains("\\n") ? CharMatcher.is('\n') : CharMatcher.anyOf(separator + "\n");
         Map<String, CreatableTopic> topics = new LinkedHashMap<>();

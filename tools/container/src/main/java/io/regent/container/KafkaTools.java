@@ -75,7 +75,7 @@ public final class KafkaTools {
     private int topics(ToolOptions options) {
         String action = options.action("--list", "--create", "--describe", "--delete");
         if (action.equals("--create") || action.equals("--delete")) {
-            var unused = options.required(TOPIC);
+            var _ = options.required(TOPIC);
         }
         ToolCluster.Reached cluster = reach(options, TOOL_TIMEOUT);
         List<String> names = options.values(TOPIC).stream()

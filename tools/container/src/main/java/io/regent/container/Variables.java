@@ -142,7 +142,7 @@ final class Variables {
     private static void restoreListenerNames(Draft draft) {
         List<String> prefixes = draft.listeners().stream()
                 .map(Draft.Listener::prefix)
-                .sorted(Comparator.comparing(String::length).reversed())
+                .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
         for (String key : List.copyOf(draft.overrides().keySet())) {
             prefixes.stream()

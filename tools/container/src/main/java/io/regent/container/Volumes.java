@@ -132,7 +132,7 @@ final class Volumes {
         List<Path> earlier = Stream.ofNullable(volume.toFile().listFiles())
                 .flatMap(Stream::of)
                 .filter(dir -> dir.getName().startsWith(HOST_PREFIX))
-                .sorted(Comparator.comparing(File::lastModified).reversed())
+                .sorted(Comparator.comparingLong(File::lastModified).reversed())
                 .map(File::toPath)
                 .filter(dir -> holdsRecords(dir) && !isInUse(dir))
                 .filter(dir -> id.isEmpty() || storedId(dir).orElse(id.get()).equals(id.get()))

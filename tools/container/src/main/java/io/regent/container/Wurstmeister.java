@@ -29,7 +29,7 @@ final class Wurstmeister {
     }
 
     static void translate(Draft draft) {
-        var unused = draft.take("KAFKA_BROKER_ID_COMMAND");
+        var _ = draft.take("KAFKA_BROKER_ID_COMMAND");
         if (!draft.has("broker.id")) {
             output(draft, "KAFKA_BROKER_ID_COMMAND")
                     .or(() -> output(draft, "BROKER_ID_COMMAND"))

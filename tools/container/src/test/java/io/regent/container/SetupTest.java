@@ -430,14 +430,14 @@ class SetupTest {
     @ParameterizedTest
     @CsvSource({"warn, WARN", "FATAL, ERROR", "'INFO, stdout', INFO"})
     void theRootLevelOfLog4jIsRegents(String given, String level) throws Exception {
-        var unused = setup(ZOOKEEPER, "KAFKA_LOG4J_ROOT_LOGLEVEL=" + given);
+        var _ = setup(ZOOKEEPER, "KAFKA_LOG4J_ROOT_LOGLEVEL=" + given);
 
         assertThat(environment).containsEntry("REGENT_LOG_LEVEL", level);
     }
 
     @Test
     void anUnknownRootLevelIsNamed() throws Exception {
-        var unused = setup(ZOOKEEPER, "KAFKA_LOG4J_ROOT_LOGLEVEL=LOUD");
+        var _ = setup(ZOOKEEPER, "KAFKA_LOG4J_ROOT_LOGLEVEL=LOUD");
 
         assertThat(environment).doesNotContainKey("REGENT_LOG_LEVEL");
         assertThat(printed).contains("KAFKA_LOG4J_ROOT_LOGLEVEL has no effect");

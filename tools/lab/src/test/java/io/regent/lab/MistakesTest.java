@@ -186,7 +186,7 @@ class MistakesTest {
                         name, name + "=(", name + "=", name + "=1 " + name + "=1", name + "x 1", name + " 1 2 3")) {
                     String[] line = (command.qualifiedName() + " " + words).split(" ", -1);
                     try {
-                        var unused = regent.parseArgs(Arrays.copyOfRange(line, 1, line.length));
+                        var _ = regent.parseArgs(Arrays.copyOfRange(line, 1, line.length));
                     } catch (CommandLine.ParameterException e) {
                         sentences.add(Mistakes.describe(e));
                     }

@@ -54,8 +54,7 @@ public final class TrialMain {
     public static void main(String[] arguments) throws IOException {
         TrialMain process = new TrialMain();
         System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
-        var unused =
-                ProcessHandle.current().parent().map(parent -> parent.onExit().thenRun(TrialMain::halt));
+        var _ = ProcessHandle.current().parent().map(parent -> parent.onExit().thenRun(TrialMain::halt));
         try {
             process.sections.load(System.in);
             process.section(SYSTEM).forEach(System.getProperties()::putIfAbsent);

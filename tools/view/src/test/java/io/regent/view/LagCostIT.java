@@ -51,7 +51,7 @@ class LagCostIT {
                         .until(() ->
                                 first.get("cluster/groups").body().contains("\"total\":" + GROUPS + ",\"lag\":0,"));
                 // The first phase lets the JVMs compile.
-                var unused = msPerSecond(() -> first.get("cluster/groups"));
+                var _ = msPerSecond(() -> first.get("cluster/groups"));
 
                 long idle = msPerSecond(() -> null);
                 long polled = msPerSecond(() -> first.get("cluster/groups"));
@@ -107,7 +107,7 @@ class LagCostIT {
         long beforeMs = processorMs();
         long startNs = System.nanoTime();
         for (int second = 1; second <= PHASE_SECONDS; second++) {
-            var unused = request.call();
+            var _ = request.call();
             // A little more than a second, so that each request finds a reading due.
             TimeUnit.NANOSECONDS.sleep(startNs + TimeUnit.MILLISECONDS.toNanos(1_020L * second) - System.nanoTime());
         }

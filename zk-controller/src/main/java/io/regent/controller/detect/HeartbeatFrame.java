@@ -61,7 +61,7 @@ final class HeartbeatFrame {
 
                     @Override
                     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                        var unused = ctx.close();
+                        var _ = ctx.close();
                     }
                 });
     }

@@ -213,7 +213,7 @@ final class PeerConnections {
             }
             if (done.isSuccess() && !channels.contains(attempt.channel())) {
                 // The connection is unwanted. It has no close listener, so closing it does not look like an exit.
-                var unused = attempt.channel().close();
+                var _ = attempt.channel().close();
             }
         });
     }
@@ -243,7 +243,7 @@ final class PeerConnections {
     private static final class IgnoreErrors extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            var unused = ctx.close();
+            var _ = ctx.close();
         }
     }
 
@@ -335,7 +335,7 @@ final class PeerConnections {
                     reporter.respondsAgain();
                 }
             };
-            var unused = loop.schedule(check, SHORT_LIVED_MS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(check, SHORT_LIVED_MS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -370,7 +370,7 @@ final class PeerConnections {
         nextAttempt.ifPresent(planned -> planned.cancel(false));
         heartbeat.ifPresent(PeerHeartbeat::close);
         List.copyOf(channels).forEach(each -> {
-            var unused = each.close();
+            var _ = each.close();
         });
     }
 }

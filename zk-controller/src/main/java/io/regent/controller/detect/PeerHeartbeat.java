@@ -123,6 +123,7 @@ final class PeerHeartbeat {
     }
 
     /** A connection was made. Heartbeats use the first connection that is open. */
+    @SuppressWarnings("ReferenceEquality") // Each connection is one object.
     void connected(Channel made) {
         if (watched != null) {
             return;
@@ -340,9 +341,10 @@ final class PeerHeartbeat {
     private static void sendRequest(Channel channel) {
         Handshake.renewIfDue(channel);
         // A failed write closes the connection, and the close listener handles that.
-        var unused = channel.writeAndFlush(HeartbeatFrame.request());
+        var _ = channel.writeAndFlush(HeartbeatFrame.request());
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each connection is one object.
     private void connectAgain(long timeoutMs) {
         ChannelFuture connecting = connector.connect(loop, brokerId, endpoint, timeoutMs, new ChannelInitializer<>() {
             @Override
@@ -369,6 +371,7 @@ final class PeerHeartbeat {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each connection is one object.
     private void responded(Channel by) {
         if (by != watched && by != second) {
             return;
@@ -383,7 +386,7 @@ final class PeerHeartbeat {
         closeSecond();
         if (watchedIsBroken && watched != null) {
             // The first connection is broken somewhere in between. PeerConnections replaces it at once.
-            var unused = watched.close();
+            var _ = watched.close();
         }
         if (presumedDead || silent) {
             presumedDead = false;
@@ -397,7 +400,7 @@ final class PeerHeartbeat {
         Channel closing = second;
         second = null;
         if (closing != null) {
-            var unused = closing.close();
+            var _ = closing.close();
         }
     }
 

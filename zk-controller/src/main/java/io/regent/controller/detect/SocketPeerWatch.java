@@ -431,6 +431,6 @@ public final class SocketPeerWatch implements PeerWatch {
             connections.values().forEach(PeerConnections::close);
             connections.clear();
         });
-        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

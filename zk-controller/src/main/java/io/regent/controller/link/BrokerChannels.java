@@ -167,7 +167,7 @@ public final class BrokerChannels implements BrokerLink {
         };
         endpoint(self)
                 .ifPresent(at -> loop.execute(() -> {
-                    var unused = done.thenRun(loop.connect(self.id(), at, untilReady)::close);
+                    var _ = done.thenRun(loop.connect(self.id(), at, untilReady)::close);
                 }));
     }
 

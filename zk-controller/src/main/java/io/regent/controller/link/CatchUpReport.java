@@ -16,7 +16,7 @@ final class CatchUpReport {
         checksStandby = withStandby;
         isChecking = false;
         isStandbyBehind = new CompletableFuture<>();
-        var unused = isStandbyBehind.thenAccept(listener);
+        var _ = isStandbyBehind.thenAccept(listener);
     }
 
     /** The broker has responded to everything that was queued for it. */
@@ -26,7 +26,7 @@ final class CatchUpReport {
             report.complete(false);
         } else if (!report.isDone() && !isChecking) {
             isChecking = true;
-            var unused = StandbyTag.isBehind(connection)
+            var _ = StandbyTag.isBehind(connection)
                     .whenComplete((isBehind, failure) -> report.complete(failure != null || isBehind));
         }
     }

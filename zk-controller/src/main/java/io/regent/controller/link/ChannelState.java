@@ -62,6 +62,7 @@ sealed interface ChannelState {
         return new Ready(made);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each connection is one object.
     default ChannelState lost(BrokerConnection lost) {
         Invariant.check(connections().contains(lost), "A channel loses only a connection that it has");
         return this instanceof Replacing(var old, var attempt) && attempt == lost ? new Ready(old) : new Disconnected();

@@ -182,10 +182,11 @@ final class QueryChannel {
         byQuery.forEach((number, some) -> publish(new Event.LogEndsReceived(brokerId, brokerEpoch, number, some)));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each connection is one object.
     private <T> void whenRead(CompletableFuture<T> reading, Consumer<T> action) {
         BrokerConnection over = connection;
         // As a task of its own: a reading that is complete at once must not recurse.
-        var unused = reading.whenCompleteAsync(
+        var _ = reading.whenCompleteAsync(
                 (result, failure) -> {
                     if (over != connection) {
                         return;

@@ -100,7 +100,7 @@ final class Reconnector {
 
     /** Passes the response to the action, unless its connection is lost or replaced first. */
     <T> void onResponse(BrokerConnection over, CompletableFuture<T> response, Consumer<T> action) {
-        var unused = response.thenAccept(received -> {
+        var _ = response.thenAccept(received -> {
             if (state.connections().contains(over)) {
                 guarded(() -> action.accept(received));
             }

@@ -113,7 +113,7 @@ class PeerConnectionsTest {
     }
 
     private void closeOldest() {
-        var unused = accepted.removeFirst().close();
+        var _ = accepted.removeFirst().close();
     }
 
     private void pass(long ms) {

@@ -372,7 +372,7 @@ class PeerHeartbeatTest {
         readHeartbeat(watched);
         long resumedMs = CompletableFuture.supplyAsync(
                         () -> {
-                            var unused = watch.meter().take();
+                            var _ = watch.meter().take();
                             Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
                             return TimeUnit.NANOSECONDS.toMillis(
                                     Ticker.systemTicker().nanoTime());

@@ -276,7 +276,7 @@ class SocketPeerWatchTest {
         int port = server.getLocalPort();
         HostResolver resolver = new HostResolver(
                 host -> List.of(InetAddresses.forString("127.0.0.1"), InetAddresses.forString("127.0.0.2")));
-        try (SilentAddress unused = new SilentAddress("127.0.0.2", port);
+        try (SilentAddress _ = new SilentAddress("127.0.0.2", port);
                 SocketPeerWatch other =
                         new SocketPeerWatch(1, new Connector("PLAINTEXT", resolver), HeartbeatTimeouts.NONE)) {
             other.start(reports::add);

@@ -546,7 +546,7 @@ class BrokerChannelsTest {
 
     @Test
     void eachAddressOfABrokersNameIsTried() throws Exception {
-        try (SilentAddress unused = new SilentAddress("127.0.0.2", broker.port())) {
+        try (SilentAddress _ = new SilentAddress("127.0.0.2", broker.port())) {
             openWith(host -> List.of(
                     InetAddresses.forString("127.0.0.2"),
                     InetAddresses.forString("127.0.0.3"),
@@ -573,7 +573,7 @@ class BrokerChannelsTest {
                 return SetupTimeouts.fixed(100_000);
             }
         };
-        try (SilentAddress unused = new SilentAddress("127.0.0.2", broker.port())) {
+        try (SilentAddress _ = new SilentAddress("127.0.0.2", broker.port())) {
             openWith(new Connector("PLAINTEXT", resolver, patient));
             link.setLiveBrokers(TERM, List.of(named(1, "one")));
             announce(PartitionSet.of(A0), PartitionSet.EMPTY);

@@ -150,24 +150,28 @@ public final class FakeBroker implements AutoCloseable {
                         AbstractRequest.parseRequest(header.apiKey(), header.apiVersion(), buffer).request;
                 AbstractResponse response;
                 short version = header.apiVersion();
-                if (request instanceof ApiVersionsRequest) {
-                    versionRequests.incrementAndGet();
-                    response = versions(version);
-                    version = version > highestApiVersions ? 0 : version;
-                } else if (request instanceof MetadataRequest) {
-                    response = unansweredMetadataRequests.getAndDecrement() > 0 ? null : metadata();
-                } else if (request instanceof DescribeConfigsRequest describe) {
-                    boolean isOwn = describe.data()
-                            .resources()
-                            .getFirst()
-                            .resourceName()
-                            .equals(id.toString());
-                    response = isOwn
-                            ? new DescribeConfigsResponse(new DescribeConfigsResponseData())
-                            : describe.getErrorResponse(Errors.INVALID_REQUEST.exception());
-                } else {
-                    requests.add(request);
-                    response = answers.apply(request);
+                switch (request) {
+                    case ApiVersionsRequest _ -> {
+                        versionRequests.incrementAndGet();
+                        response = versions(version);
+                        version = version > highestApiVersions ? 0 : version;
+                    }
+                    case MetadataRequest _ ->
+                        response = unansweredMetadataRequests.getAndDecrement() > 0 ? null : metadata();
+                    case DescribeConfigsRequest describe -> {
+                        boolean isOwn = describe.data()
+                                .resources()
+                                .getFirst()
+                                .resourceName()
+                                .equals(id.toString());
+                        response = isOwn
+                                ? new DescribeConfigsResponse(new DescribeConfigsResponseData())
+                                : describe.getErrorResponse(Errors.INVALID_REQUEST.exception());
+                    }
+                    default -> {
+                        requests.add(request);
+                        response = answers.apply(request);
+                    }
                 }
                 if (response == null) {
                     return;

@@ -53,7 +53,7 @@ class HandoverTest extends HandoverFixture {
         brokersRespond();
         assertThat(link.announced.getLast().stopReplicas().get(3)).hasSize(STEP);
 
-        var unused = submit(new ControllerRequests.ElectLeaders(
+        var _ = submit(new ControllerRequests.ElectLeaders(
                 ControllerRequests.ElectionType.PREFERRED,
                 Optional.of(new TreeSet<>(Set.of(new PartitionId("b", 0)))),
                 /* timeoutMs= */ 60_000));
@@ -64,7 +64,7 @@ class HandoverTest extends HandoverFixture {
     @Test
     void coordinatorsMoveLast() {
         given(Map.of(OFFSETS, 5, "a", 7));
-        var unused = stop(2);
+        var _ = stop(2);
         brokersRespond();
         assertThat(ledBy(1)).isEqualTo(7);
 
@@ -196,7 +196,7 @@ class HandoverTest extends HandoverFixture {
                 Replicas.of(1, 2),
                 LeaderRecovery.RECOVERED,
                 Map.of());
-        var unused = submit(new ControllerRequests.AlterPartition(2, 102, List.of(change)));
+        var _ = submit(new ControllerRequests.AlterPartition(2, 102, List.of(change)));
         brokersRespond();
         assertThat(link.announced.getLast().stopReplicas().get(3)).hasSize(1);
         brokersRespond();
@@ -207,7 +207,7 @@ class HandoverTest extends HandoverFixture {
     void theStepsOfAShutdownAreRecordedAsOneDecision() {
         history.sightings().open();
         given(Map.of("a", 3 * STEP));
-        var unused = stop(2);
+        var _ = stop(2);
         respondFor(10, 1);
         IncidentTracker tracker = new IncidentTracker(1);
         List<IncidentEntry> steps = new ArrayList<>();
@@ -254,7 +254,7 @@ class HandoverTest extends HandoverFixture {
     @CsvSource({"1, true", "3, false"})
     void aControllerDecidesOnEveryStoppedBrokersDepartureButItsOwn(int stopped, boolean staysInImage) {
         given(Map.of("a", 1));
-        var unused = stop(stopped);
+        var _ = stop(stopped);
         respondFor(5, 1);
 
         deliver(new StoreEvent.BrokersObserved(

@@ -112,7 +112,7 @@ class InvalidDecisionTest extends LoopFixture {
 
     private void decideInvalidly() {
         becomeController(FIRST, ID);
-        var unused = request();
+        var _ = request();
         timers.pass(Candidate.FIRST_BACKOFF_MS);
         run();
     }

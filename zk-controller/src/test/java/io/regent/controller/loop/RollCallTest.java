@@ -67,7 +67,7 @@ class RollCallTest extends PeerFixture {
         die(4);
 
         answer(2);
-        var unused = loop.submit(new ControllerRequests.Shutdown(2, epochOf(2)));
+        var _ = loop.submit(new ControllerRequests.Shutdown(2, epochOf(2)));
         answer(3);
 
         assertThat(core.steps.getFirst()).isInstanceOf(Event.BrokersObserved.class);

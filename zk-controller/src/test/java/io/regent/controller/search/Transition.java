@@ -51,6 +51,7 @@ final class Transition {
         this.present = replicas.filter(id -> image.isReplicaOnline(id, PARTITION) || image.isSuspected(id));
     }
 
+    @SuppressWarnings("ReferenceEquality") // NONE is a single object that stands for no request.
     void check() {
         if (after.equals(before)
                 && before.hasLeader()
@@ -87,6 +88,7 @@ final class Transition {
     }
 
     /** Any member may be the last to leave the ISR. An unclean election may come later, so it is a state of its own. */
+    @SuppressWarnings("ReferenceEquality") // NONE is a single object that stands for no request.
     private List<PartitionState> statesOfKafka(Replicas live, Replicas restarted) {
         KafkaController clean = new KafkaController(0, replicas, false);
         Replicas staying = live.without(restarted);

@@ -27,7 +27,7 @@ record Cut(Set<Integer> from, Set<Integer> to, Kind kind, boolean isMutual) {
         List<Integer> others = new ArrayList<>(world.nodes().keySet());
         others.removeIf(id -> id == node);
         Set<Integer> near = new TreeSet<>(Set.of(node));
-        Set<Integer> far = new TreeSet<>(Set.of(others.remove(clock.chance(others.size()))));
+        Set<Integer> far = new TreeSet<>(Set.of(others.remove(/* index */ clock.chance(others.size()))));
         boolean isAlone = clock.oneIn(3);
         boolean isPartial = clock.oneIn(3);
         for (int id : others) {

@@ -146,7 +146,7 @@ final class DisturbedHandovers {
     private Replicas replicas() {
         List<Integer> left = new ArrayList<>(world.brokerIds());
         int[] chosen = new int[2 + clock.chance(2)];
-        Arrays.setAll(chosen, i -> left.remove(clock.chance(left.size())));
+        Arrays.setAll(chosen, i -> left.remove(/* index */ clock.chance(left.size())));
         return Replicas.of(chosen);
     }
 

@@ -52,7 +52,7 @@ final class KafkaRegistration implements ZkSession.Listener {
         session.thread().execute(() -> {
             wanted = broker;
             session.handle().filter(this::isRegisteredIn).ifPresent(handle -> {
-                var unused = handle.set(BrokerZnode.path(broker.id()), BrokerZnode.encode(broker), -1);
+                var _ = handle.set(BrokerZnode.path(broker.id()), BrokerZnode.encode(broker), -1);
             });
         });
     }
@@ -63,6 +63,7 @@ final class KafkaRegistration implements ZkSession.Listener {
                 && session.handle().filter(this::isRegisteredIn).isPresent();
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private boolean isRegisteredIn(ZkHandle handle) {
         return registeredIn == handle;
     }
@@ -85,7 +86,7 @@ final class KafkaRegistration implements ZkSession.Listener {
         List<Op> ops = List.of(
                 Op.create(path, null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL),
                 Op.setData(path, BrokerZnode.encode(wanted), 0));
-        var unused = handle.multi(ops).whenComplete((done, failure) -> {
+        var _ = handle.multi(ops).whenComplete((done, failure) -> {
             if (failure == null) {
                 registered(
                         handle, ((OpResult.SetDataResult) done.get(1)).getStat().getCzxid());
@@ -102,6 +103,7 @@ final class KafkaRegistration implements ZkSession.Listener {
     }
 
     /** The znode exists already: from a call whose reply was lost, or from an earlier session of this broker. */
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void taken(ZkHandle handle, Optional<Znode> found) {
         if (found.filter(znode -> znode.owner() == handle.sessionId()).isPresent()) {
             registered(handle, found.get().czxid());

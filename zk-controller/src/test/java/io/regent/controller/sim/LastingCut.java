@@ -106,7 +106,7 @@ final class LastingCut {
     private Assignment assign(Set<Integer> brokers, int replicas) {
         List<Integer> left = new ArrayList<>(brokers);
         int[] chosen = new int[Math.min(replicas, left.size())];
-        Arrays.setAll(chosen, i -> left.remove(clock.chance(left.size())));
+        Arrays.setAll(chosen, i -> left.remove(/* index */ clock.chance(left.size())));
         return Assignment.of(Replicas.of(chosen));
     }
 

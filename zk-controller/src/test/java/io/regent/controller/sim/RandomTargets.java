@@ -40,7 +40,7 @@ final class RandomTargets {
         int[] chosen = new int
                 [Math.min(1 + clock.chance(MAX_REPLICAS), world.brokerIds().size())];
         for (int i = 0; i < chosen.length; i++) {
-            chosen[i] = ids.remove(clock.chance(ids.size()));
+            chosen[i] = ids.remove(/* index */ clock.chance(ids.size()));
         }
         return Replicas.of(chosen);
     }

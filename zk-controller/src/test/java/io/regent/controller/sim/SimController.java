@@ -141,7 +141,7 @@ public final class SimController {
     void start(BrokerRegistration registration) {
         sampleConnection();
         if (node.role().isPreferred()) {
-            var unused = preferred.register(registration);
+            var _ = preferred.register(registration);
         }
         loop.onReplaceabilityChanged(node::replaceabilityChanged);
         loop.start();
@@ -186,7 +186,7 @@ public final class SimController {
 
     /** Resigns, if this node is the active controller. */
     void resign() {
-        var unused = loop.close();
+        var _ = loop.close();
     }
 
     /** Frees what outlives a simulated process, such as the beans of its metrics. */

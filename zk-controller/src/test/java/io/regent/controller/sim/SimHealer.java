@@ -47,7 +47,7 @@ final class SimHealer {
     void start() {
         process.after(HealingCheck.INTERVAL_MS, () -> {
             if (world.isHealingEnabled()) {
-                var unused = check.run().whenComplete((done, failure) -> checked(failure));
+                var _ = check.run().whenComplete((done, failure) -> checked(failure));
             } else {
                 start();
             }

@@ -153,7 +153,7 @@ final class SimKafkaChannel implements BrokerConnection.Listener {
     private void sendNext() {
         if (isFree && !closed && !queue.isEmpty()) {
             isFree = false;
-            var unused = link.send(queue.getFirst()).thenRun(() -> {
+            var _ = link.send(queue.getFirst()).thenRun(() -> {
                 queue.removeFirst();
                 ready();
             });

@@ -56,7 +56,7 @@ final class SimKafkaController implements ZkSession.Listener {
 
     @Override
     public void reconnected(ZkHandle handle) {
-        var unused = handle.watch(ControllerZnode.PATH, AddWatchMode.PERSISTENT, watcher);
+        var _ = handle.watch(ControllerZnode.PATH, AddWatchMode.PERSISTENT, watcher);
     }
 
     /** Called when something has happened that need not wait for the next regular look. */
@@ -126,7 +126,7 @@ final class SimKafkaController implements ZkSession.Listener {
     /** A step that fails, or whose outcome is unknown, is decided again from what ZooKeeper then holds. */
     private void write(ZkHandle handle, SimKafkaTerm.Step step) {
         isWriting = true;
-        var unused = handle.multi(step.ops())
+        var _ = handle.multi(step.ops())
                 .whenComplete((results, failure) -> session.thread().execute(() -> {
                     isWriting = false;
                     if (failure == null) {

@@ -158,6 +158,7 @@ final class SimLink implements BrokerConnection, SimNetwork.Connection {
         return answer;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Equal answers may belong to different requests.
     private <T> void answer(Supplier<Supplier<T>> request, CompletableFuture<T> answer) {
         if (to.brokerEpoch() < 0) {
             // A broker without a broker epoch answers nothing: it could not recognize requests for its earlier

@@ -171,7 +171,7 @@ public final class SimNetwork {
     void request(
             Optional<SimNode> from, SimNode to, Event.Request request, Consumer<Optional<ControllerResponse>> onEnd) {
         CompletableFuture<Optional<ControllerResponse>> end = new CompletableFuture<>();
-        var unused = end.thenAccept(onEnd);
+        var _ = end.thenAccept(onEnd);
         clock.after(REQUEST_TIMEOUT_MS, () -> end.complete(Optional.empty()));
         deliver(from, to, request, end);
         if (lossy && clock.oneIn(LOST_ONE_IN)) {
@@ -206,7 +206,7 @@ public final class SimNetwork {
             }
             CompletableFuture<ControllerResponse> answer = to.submit(request);
             received.add(new ReceivedRequest(process, request, answer));
-            var unused = answer.whenComplete((result, failure) -> {
+            var _ = answer.whenComplete((result, failure) -> {
                 if (!answerIsLost) {
                     clock.after(clock.delayMs(), () -> end.complete(Optional.ofNullable(result)));
                 }

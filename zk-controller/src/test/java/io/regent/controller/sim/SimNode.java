@@ -348,7 +348,7 @@ public final class SimNode {
         crashTagUntilMs = tag.previousEpoch() == RegistrationTag.UNCLEAN
                 ? Long.MAX_VALUE
                 : Math.min(crashTagUntilMs, world.clock().nowMs());
-        var unused = registrar
+        var _ = registrar
                 .register(registration().withTag(tag))
                 .whenComplete((epoch, failure) ->
                         current.after(0, failure == null ? () -> mine.start(registration()) : this::exit));
@@ -400,7 +400,7 @@ public final class SimNode {
             again.run();
             return;
         }
-        var unused = session.handle()
+        var _ = session.handle()
                 .get()
                 .create(path, data, CreateMode.PERSISTENT_SEQUENTIAL)
                 .whenComplete((made, failure) -> {
@@ -608,7 +608,7 @@ public final class SimNode {
                         simController.map(SimController::withdraw).stream())
                 .toArray(CompletableFuture[]::new));
         current.after(WITHDRAWAL_MS, () -> withdrawn.complete(null));
-        var unused = withdrawn.thenRun(() -> {
+        var _ = withdrawn.thenRun(() -> {
             simController.ifPresent(SimController::resign);
             current.after(END_MS, () -> {
                 disk.closeCleanly(brokerEpoch());

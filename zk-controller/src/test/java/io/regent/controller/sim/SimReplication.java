@@ -194,7 +194,7 @@ final class SimReplication {
                 node.id(), leaderEpoch, replica.requestedIsr, LeaderRecovery.RECOVERED, replica.controllerEpoch, 0));
         replica.inFlight = true;
         world.safetyChecks().writesIsrItself(handle.sessionId());
-        var unused = handle.set(path, data, replica.partitionEpoch)
+        var _ = handle.set(path, data, replica.partitionEpoch)
                 .thenApply(Optional::of)
                 .exceptionallyCompose(failure -> handle.sync(path)
                         .thenCompose(synced -> handle.read(path))

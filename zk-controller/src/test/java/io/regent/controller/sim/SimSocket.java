@@ -123,7 +123,7 @@ final class SimSocket implements SimNetwork.Connection {
     }
 
     private void close() {
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     @Override

@@ -138,7 +138,7 @@ public record ClientQuotasHandler(ConfigStore store) {
 
     private static void requireResolvable(String address) {
         try {
-            var unused = InetAddress.getByName(address);
+            var _ = InetAddress.getByName(address);
         } catch (UnknownHostException e) {
             throw new InvalidRequestException(address + " is not a valid IP or resolvable host.");
         }

@@ -200,7 +200,7 @@ public record ConfigAlterations(
                         config.reloadFiles(after);
                     }
                     return write(EntityType.BROKERS, entity, stored -> {
-                        var unused = change.apply(passwords.decrypt(stored));
+                        var _ = change.apply(passwords.decrypt(stored));
                         Map<String, String> result = new TreeMap<>(alteration.apply(stored, config.keys()::definition));
                         result.putAll(encrypted);
                         return result;

@@ -107,7 +107,7 @@ public record FindCoordinatorHandler(
     private Coordinator leader(String topic, ToIntFunction<String> partitionFor, String key, ListenerName listener) {
         MetadataSnapshot now = metadata.current();
         if (!now.contains(topic)) {
-            var unused = creation.create(List.of(topic));
+            var _ = creation.create(List.of(topic));
             return unavailable(key);
         }
         TopicPartition partition = new TopicPartition(topic, partitionFor.applyAsInt(key));

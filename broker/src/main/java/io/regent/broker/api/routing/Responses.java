@@ -52,7 +52,7 @@ public final class Responses {
         } catch (RuntimeException refused) {
             done = CompletableFuture.failedFuture(refused);
         }
-        return done.handle((unused, failure) ->
-                failure == null ? ApiError.NONE : refusal.apply(Errors.maybeUnwrapException(failure)));
+        return done.handle(
+                (_, failure) -> failure == null ? ApiError.NONE : refusal.apply(Errors.maybeUnwrapException(failure)));
     }
 }

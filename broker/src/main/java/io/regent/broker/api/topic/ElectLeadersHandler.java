@@ -79,7 +79,7 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
                                 reply.partitions().keySet(),
                                 id -> result(id, reply.partitions().get(id), election.type(), now),
                                 body.version())));
-        var unused = local.whenComplete((response, failure) -> {
+        var _ = local.whenComplete((response, failure) -> {
             // A request is forwarded once for each term that ends, and only within its timeout.
             int remainingMs = remainingMs(election, sinceNanos);
             if (Errors.maybeUnwrapException(failure) instanceof NotControllerException

@@ -95,7 +95,7 @@ public final class StreamsTopicCreation {
         List<String> names = request.topics().stream().map(CreatableTopic::name).toList();
         inProgress.addAll(names);
         requests.incrementAndGet();
-        var unused = controller
+        var _ = controller
                 .createTopics(new CreateTopicsRequest.Builder(request))
                 .whenComplete((response, failure) -> {
                     if (failure == null) {

@@ -120,7 +120,7 @@ public record TransactionHandler(TransactionRequests transactions, GroupRequests
     /** Sends the response when it is ready, or closes the connection of a late request. */
     private static <T> void sendUnlessLate(
             CompletableFuture<T> result, Request request, Function<T, AbstractResponse> toResponse) {
-        var unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             if (Errors.maybeUnwrapException(failure) instanceof LateRequestException late) {
                 request.disconnect("its " + request.apiKey().name + " request is late: " + late.getMessage());
             } else {

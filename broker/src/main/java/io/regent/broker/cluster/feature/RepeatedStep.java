@@ -52,7 +52,7 @@ final class RepeatedStep {
     private void run() {
         running = !stopped && isNeeded.getAsBoolean();
         if (running) {
-            var unused = step.get().whenCompleteAsync((done, failure) -> ended(failure), thread);
+            var _ = step.get().whenCompleteAsync((done, failure) -> ended(failure), thread);
         }
     }
 

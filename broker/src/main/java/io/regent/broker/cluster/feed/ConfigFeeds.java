@@ -192,7 +192,7 @@ public final class ConfigFeeds {
         new EntityConfigs(cluster.session()).watch(entity -> feeds.forEach(feed -> feed.changed(entity)), readAllLater);
         // Notifications that were deleted while there was no session are never reported.
         cluster.session().addListener(handle -> readAllLater.run());
-        var unused = scheduler.schedule(
+        var _ = scheduler.schedule(
                 "missing-configs", () -> feeds.forEach(EntityConfigCache::retry), RETRY_MS, RETRY_MS);
     }
 }

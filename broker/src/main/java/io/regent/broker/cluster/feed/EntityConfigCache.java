@@ -121,7 +121,7 @@ final class EntityConfigCache {
                     either.addAll(names);
                     return either;
                 }));
-        var unused = all.whenComplete((names, failure) -> {
+        var _ = all.whenComplete((names, failure) -> {
             if (failure == null) {
                 read(names);
             } else {
@@ -136,7 +136,7 @@ final class EntityConfigCache {
         if (names.isEmpty()) {
             return;
         }
-        var unused = reader.read(type, names).whenComplete((read, failure) -> {
+        var _ = reader.read(type, names).whenComplete((read, failure) -> {
             if (failure != null) {
                 due.addAll(names);
                 warnOfFailure(failure);

@@ -153,7 +153,7 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
     }
 
     private void attempt(String topic, CompletableFuture<Optional<VersionedConfig>> result) {
-        var unused = direct.read(EntityType.TOPICS, Set.of(topic)).whenComplete((read, failure) -> {
+        var _ = direct.read(EntityType.TOPICS, Set.of(topic)).whenComplete((read, failure) -> {
             if (failure == null) {
                 result.complete(Optional.ofNullable(read.get(topic)).filter(VersionedConfig::exists));
             } else if (Errors.maybeUnwrapException(failure) instanceof ZkUnreachableException) {

@@ -98,6 +98,7 @@ final class TopicSettingsMirror implements EntityConfigCache.Listener, MetadataC
     }
 
     @GuardedBy("this")
+    @SuppressWarnings("ReferenceEquality") // An unchanged map is the same object; comparing its entries would be slow.
     private void publish(PMap<String, Map<String, String>> next) {
         if (next != overrides) {
             overrides = next;

@@ -48,7 +48,7 @@ record UserFeed(ClientQuotaFeed quotas, CredentialProvider credentials) implemen
     /** The parser's exception is not passed on, since its message contains the credential. */
     private static boolean isValid(String credential) {
         try {
-            var unused = ScramCredentialUtils.credentialFromString(credential);
+            var _ = ScramCredentialUtils.credentialFromString(credential);
             return true;
         } catch (IllegalArgumentException e) {
             return false;

@@ -136,7 +136,7 @@ public final class AdvertisedAddressCheck implements AutoCloseable {
                 return otherBroker(sender, address);
             }
             // A standby controller-only node serves no other request.
-            var unused = sender.send(address, new ApiVersionsRequest.Builder(), BlockingSender.Interruption.NONE);
+            var _ = sender.send(address, new ApiVersionsRequest.Builder(), BlockingSender.Interruption.NONE);
             return Optional.empty();
         } catch (UnsupportedVersionException e) {
             return Optional.of("another broker responds there");

@@ -58,7 +58,7 @@ public final class ConsumerOffsetZnodes implements ZooKeeperOffsets {
     private static CompletableFuture<Void> create(ZkHandle handle, String path, byte[] data) {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             // Most parents exist. If one cannot be created, creating the znode below it fails.
-            var unused = handle.create(path.substring(0, end), null, CreateMode.PERSISTENT);
+            var _ = handle.create(path.substring(0, end), null, CreateMode.PERSISTENT);
         }
         return handle.create(path, data, CreateMode.PERSISTENT)
                 .handle((created, thrown) -> thrown)

@@ -172,7 +172,7 @@ public final class RequestSanityCheck {
 
     /** As {@link #checkBody}, for the requests before a login. */
     static void checkLoginBody(RequestHeader header, ByteBuffer body) {
-        var unused = countEntries(header, body, MAX_LOGIN_ENTRIES);
+        var _ = countEntries(header, body, MAX_LOGIN_ENTRIES);
     }
 
     private static int countEntries(RequestHeader header, ByteBuffer body, long maxEntries) {
@@ -181,7 +181,7 @@ public final class RequestSanityCheck {
             return 0;
         }
         RequestSanityCheck check = new RequestSanityCheck(key, body.duplicate(), maxEntries);
-        var unused = check.structure(schemaOf(header), 0);
+        var _ = check.structure(schemaOf(header), 0);
         // The parser may read on beyond the stated size of a tagged field.
         check.count(check.in.remaining(), PARTS_PER_ENTRY);
         return (int) Math.ceilDiv(check.parts, PARTS_PER_ENTRY);
@@ -216,10 +216,11 @@ public final class RequestSanityCheck {
     }
 
     /** Reads a field. Returns null if the field cannot be part of a key. */
+    @SuppressWarnings("ReferenceEquality") // Kafka has one object for each of these types.
     private Object value(String field, Type type) {
         if (type instanceof Schema schema) {
             if (!schema.isNullable() || in.get() >= 0) {
-                var unused = structure(schema, 0);
+                var _ = structure(schema, 0);
             }
         } else if (type.isArray()) {
             int length = type instanceof CompactArrayOf ? ByteUtils.readUnsignedVarint(in) - 1 : in.getInt();
@@ -251,7 +252,7 @@ public final class RequestSanityCheck {
             NamedLists.check(field, hashes);
         } else {
             for (int i = 0; i < length; i++) {
-                var unused = value(field, element);
+                var _ = value(field, element);
             }
         }
     }

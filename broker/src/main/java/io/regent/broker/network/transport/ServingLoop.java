@@ -180,7 +180,7 @@ public final class ServingLoop extends SingleThreadIoEventLoop {
         ownership.acquire();
         ioHandler().initialize();
         standIn.start();
-        var unused = terminationFuture().addListener(ended -> LockSupport.unpark(standIn));
+        var _ = terminationFuture().addListener(ended -> LockSupport.unpark(standIn));
         do {
             runIo();
             work.begin(System.nanoTime());

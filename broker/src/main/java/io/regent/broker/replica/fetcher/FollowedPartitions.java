@@ -264,7 +264,7 @@ final class FollowedPartitions {
             boolean unsaved = savedStart < log.get().logStartOffset();
             include(saving, followed, unsaved);
             if (unsaved) {
-                var unused = logs.saveLogStart(log.get());
+                var _ = logs.saveLogStart(log.get());
             }
             boolean isShort = reportedShort.computeIfAbsent(log.get().space(), disk -> disk.is(SpaceLevel.SHORT));
             session.want(

@@ -125,7 +125,7 @@ public final class Authorizers {
             dynamic.addPlugin(reconfigurable);
         }
         Audit audit = new Audit();
-        var unused = scheduler.schedule("audit-window", audit::endWindow, Audit.WINDOW_MS, Audit.WINDOW_MS);
+        var _ = scheduler.schedule("audit-window", audit::endWindow, Audit.WINDOW_MS, Audit.WINDOW_MS);
         return Optional.of(new AuditedAuthorizer(
                 isPlugin ? PluginGuard.around(KEY, Authorizer.class, authorizer) : authorizer, audit));
     }

@@ -69,7 +69,6 @@ final class TrialQuestion {
                 ClientInformation.EMPTY,
                 false);
         ResourcePattern cluster = new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL);
-        var unused =
-                authorizer.authorize(context, List.of(new Action(AclOperation.DESCRIBE, cluster, 1, false, false)));
+        var _ = authorizer.authorize(context, List.of(new Action(AclOperation.DESCRIBE, cluster, 1, false, false)));
     }
 }

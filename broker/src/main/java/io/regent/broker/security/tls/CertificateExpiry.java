@@ -120,7 +120,7 @@ public final class CertificateExpiry {
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.MAX);
         ends.forEach((name, end) -> {
-            var unused = metrics.addMetricIfAbsent(
+            var _ = metrics.addMetricIfAbsent(
                     name, null, (Measurable) (config, nowMs) -> (end.toEpochMilli() - clock.millis()) / MS_PER_DAY);
             shown.add(name);
         });

@@ -77,7 +77,7 @@ public final class DelegationTokens implements AutoCloseable {
         }
         long intervalMs =
                 config.getLong(DelegationTokenManagerConfigs.DELEGATION_TOKEN_EXPIRY_CHECK_INTERVAL_MS_CONFIG);
-        var unused = scheduler.schedule("delete-expired-tokens", tokens::deleteExpired, 0, intervalMs);
+        var _ = scheduler.schedule("delete-expired-tokens", tokens::deleteExpired, 0, intervalMs);
         return Optional.of(tokens);
     }
 
@@ -166,7 +166,7 @@ public final class DelegationTokens implements AutoCloseable {
                 .filter(token -> token.isExpired(nowMs))
                 .forEach(token -> deletions.put(token.id(), stored -> stored.filter(each -> !each.isExpired(nowMs))));
         if (!deletions.isEmpty()) {
-            var unused = store.update(() -> deletions).exceptionally(failure -> {
+            var _ = store.update(() -> deletions).exceptionally(failure -> {
                 LOG.warn(
                         "Cannot delete the expired delegation tokens: {}. The next check tries again",
                         failure.getMessage());

@@ -25,7 +25,7 @@ class CurrentLeadersTest {
     private final MetadataCache metadata = new MetadataCache();
 
     CurrentLeadersTest() {
-        var unused = metadata.update(new UpdateMetadataRequest.Builder(
+        var _ = metadata.update(new UpdateMetadataRequest.Builder(
                         ApiKeys.UPDATE_METADATA.latestVersion(),
                         1,
                         1,

@@ -65,14 +65,14 @@ class AutoTopicCreationTest {
         assertThat(verdicts(refused)).containsExactly(Map.entry("orders", Errors.LEADER_NOT_AVAILABLE));
 
         shortages.clear();
-        var unused = creation.create(List.of("orders"));
+        var _ = creation.create(List.of("orders"));
         assertThat(forwarded).hasSize(1);
     }
 
     @Test
     void aShortageHoldsBackNeitherInternalTopicsNorASmallCluster() {
         shortages.add(SAMPLE.of("the heap is nearly full"));
-        var unused = creation.create(List.of("__transaction_state"));
+        var _ = creation.create(List.of("__transaction_state"));
 
         assertThat(forwarded).hasSize(1);
         assertThat(new TopicRoom(() -> 10, () -> shortages).admits("orders")).isTrue();
@@ -88,7 +88,7 @@ class AutoTopicCreationTest {
 
     @Test
     void aTopicWhoseCreationIsInProgressIsNotRequestedAgain() throws Exception {
-        var unused = creation.create(List.of("orders"));
+        var _ = creation.create(List.of("orders"));
 
         assertThat(verdicts(creation.create(List.of("orders"))))
                 .containsExactly(Map.entry("orders", Errors.LEADER_NOT_AVAILABLE));
@@ -195,7 +195,7 @@ class AutoTopicCreationTest {
         List<UpdateMetadataBroker> brokers = IntStream.range(0, count)
                 .mapToObj(id -> new UpdateMetadataBroker().setId(id))
                 .toList();
-        var unused = metadata.update(
+        var _ = metadata.update(
                 new UpdateMetadataRequest.Builder((short) 8, 0, 1, 1, List.of(), brokers, Map.of()).build());
     }
 

@@ -205,7 +205,7 @@ class ComparedClockTest {
         int[] count = {0};
         for (int i = 0; i < seconds; i++) {
             pass(1, errorMs);
-            var unused = sampler.poll(now, () -> {
+            var _ = sampler.poll(now, () -> {
                 count[0]++;
                 return CompletableFuture.completedFuture(source -> source.sampled(List.of(time("any", 0)), now));
             });

@@ -95,7 +95,7 @@ class ServingLoopTest {
     void aJobThatWaitsWhenTheLoopEndsRunsElsewhere() {
         loop.execute(() -> loop.flushLater(() -> {
             loop.add(job("last", () -> {}));
-            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }));
 
         assertThat(loop.terminationFuture().awaitUninterruptibly(TIMEOUT.toMillis()))

@@ -5,7 +5,6 @@ import static io.regent.broker.replica.control.TestBroker.TOPIC;
 import static io.regent.broker.replica.control.TestBroker.state;
 import static io.regent.broker.replica.control.TestRecords.append;
 import static io.regent.broker.replica.control.TestRecords.produce;
-import static io.regent.broker.replica.control.TestRecords.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -71,7 +70,8 @@ class FormerTopicTest {
 
         restart();
         assertThat(broker.leaderAndIsr(state(1, 1, 10, List.of(1)))).isEqualTo(Errors.NONE);
-        assertThat(values(broker.replicas.partitions().log(PARTITION).orElseThrow()))
+        assertThat(TestRecords.values(
+                        broker.replicas.partitions().log(PARTITION).orElseThrow()))
                 .containsExactly("new");
         assertKeptAside();
     }
@@ -107,7 +107,8 @@ class FormerTopicTest {
         assertThat(setAside()).isEmpty();
         broker.topicIds.put(TOPIC, formerId);
         assertThat(broker.leaderAndIsr(state(1, 8, 80, List.of(1)))).isEqualTo(Errors.NONE);
-        assertThat(values(broker.replicas.partitions().log(PARTITION).orElseThrow()))
+        assertThat(TestRecords.values(
+                        broker.replicas.partitions().log(PARTITION).orElseThrow()))
                 .containsExactly("former");
     }
 
@@ -122,7 +123,8 @@ class FormerTopicTest {
         broker.topicIds.put(TOPIC, Uuid.fromString("q1Sh-9_ISia_zwGINzRvyQ"));
         assertThat(broker.leaderAndIsr(state(1, 6, 60, List.of(1, 2)))).isEqualTo(Errors.NONE);
 
-        assertThat(values(broker.replicas.partitions().log(PARTITION).orElseThrow()))
+        assertThat(TestRecords.values(
+                        broker.replicas.partitions().log(PARTITION).orElseThrow()))
                 .containsExactly("former");
         assertThat(file).content().endsWith("q1Sh-9_ISia_zwGINzRvyQ");
     }

@@ -5,7 +5,6 @@ import static io.regent.broker.replica.control.TestBroker.state;
 import static io.regent.broker.replica.control.TestRecords.append;
 import static io.regent.broker.replica.control.TestRecords.fetch;
 import static io.regent.broker.replica.control.TestRecords.follow;
-import static io.regent.broker.replica.control.TestRecords.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -127,7 +126,7 @@ class LogDirMoveTest {
         assertThat(moveTo(target)).isEqualTo(Errors.NONE);
         awaitHome(target);
 
-        assertThat(values(log())).containsExactly("a", "b", "c");
+        assertThat(TestRecords.values(log())).containsExactly("a", "b", "c");
         assertThat(log().highWatermark()).isEqualTo(3);
         assertThat(log().topicId()).isEqualTo(former.topicId()).isPresent();
         assertThat(log().endOffsetForEpoch(0)).contains(new OffsetAndEpoch(2, 0));
@@ -171,7 +170,7 @@ class LogDirMoveTest {
         broker.lead(2, 1, 2);
 
         assertThat(home()).isEqualTo(target);
-        assertThat(values(log())).containsExactly("a", "b", "c");
+        assertThat(TestRecords.values(log())).containsExactly("a", "b", "c");
         assertThat(log().highWatermark()).isEqualTo(2);
     }
 
@@ -200,7 +199,7 @@ class LogDirMoveTest {
         more.forEach(value -> append(broker, value));
         awaitHome(target);
 
-        assertThat(values(log())).hasSize(300).endsWith("299");
+        assertThat(TestRecords.values(log())).hasSize(300).endsWith("299");
     }
 
     @Test
@@ -264,7 +263,7 @@ class LogDirMoveTest {
         awaitHome(target);
 
         assertThat(log().logStartOffset()).isEqualTo(2);
-        assertThat(values(log())).endsWith("c");
+        assertThat(TestRecords.values(log())).endsWith("c");
         assertThat(target.resolve("log-start-offset-checkpoint")).content().contains("orders 0 2");
     }
 

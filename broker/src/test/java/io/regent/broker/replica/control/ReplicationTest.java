@@ -4,7 +4,6 @@ import static io.regent.broker.replica.control.TestBroker.PARTITION;
 import static io.regent.broker.replica.control.TestBroker.state;
 import static io.regent.broker.replica.control.TestRecords.append;
 import static io.regent.broker.replica.control.TestRecords.produce;
-import static io.regent.broker.replica.control.TestRecords.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -101,7 +100,8 @@ class ReplicationTest {
         // Reading the file while the fetcher truncates it may find less than there was a moment ago.
         await().atMost(TIMEOUT)
                 .ignoreException(CorruptRecordException.class)
-                .untilAsserted(() -> assertThat(values(log(follower))).isEqualTo(values(log(leader))));
+                .untilAsserted(
+                        () -> assertThat(TestRecords.values(log(follower))).isEqualTo(TestRecords.values(log(leader))));
     }
 
     @Test
@@ -201,7 +201,7 @@ class ReplicationTest {
         var produced = produce(one, -1, "a", "b", "c");
 
         assertThat(produced.orTimeout(20, TimeUnit.SECONDS).join().error).isEqualTo(Errors.NONE);
-        assertThat(values(log(two))).containsExactly("a", "b", "c");
+        assertThat(TestRecords.values(log(two))).containsExactly("a", "b", "c");
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(log(two).highWatermark()).isEqualTo(3));
         assertThat(log(two).latestEpoch()).hasValue(1);
@@ -214,7 +214,7 @@ class ReplicationTest {
         var produced = produce(one, -1, "a", "b", "c");
 
         assertThat(produced.orTimeout(20, TimeUnit.SECONDS).join().error).isEqualTo(Errors.NONE);
-        assertThat(values(log(two))).containsExactly("a", "b", "c");
+        assertThat(TestRecords.values(log(two))).containsExactly("a", "b", "c");
     }
 
     @Test
@@ -238,7 +238,7 @@ class ReplicationTest {
         one.leaderAndIsr(state(2, 2, 20, List.of(2)).setReplicas(List.of(1, 2)));
 
         awaitSame(two, one);
-        assertThat(values(log(one))).containsExactly("a", "b", "c", "d", "e");
+        assertThat(TestRecords.values(log(one))).containsExactly("a", "b", "c", "d", "e");
         assertThat(log(one).latestEpoch()).hasValue(2);
     }
 
@@ -256,7 +256,7 @@ class ReplicationTest {
         two.leaderAndIsr(state(1, 3, 30, List.of(1)).setReplicas(List.of(1, 2)));
 
         awaitSame(one, two);
-        assertThat(values(log(two))).containsExactly("a", "b", "c");
+        assertThat(TestRecords.values(log(two))).containsExactly("a", "b", "c");
     }
 
     @Test
@@ -268,7 +268,8 @@ class ReplicationTest {
             assertThat(produced.orTimeout(20, TimeUnit.SECONDS).join().error).isEqualTo(Errors.NONE);
         }
         awaitSame(one, two);
-        assertThat(values(log(one))).containsExactly("epoch 1", "epoch 2", "epoch 3", "epoch 4", "epoch 5", "epoch 6");
+        assertThat(TestRecords.values(log(one)))
+                .containsExactly("epoch 1", "epoch 2", "epoch 3", "epoch 4", "epoch 5", "epoch 6");
     }
 
     @Test
@@ -300,7 +301,7 @@ class ReplicationTest {
         append(two, "x");
 
         awaitSame(two, one);
-        assertThat(values(log(one))).containsExactly("x");
+        assertThat(TestRecords.values(log(one))).containsExactly("x");
     }
 
     @Test

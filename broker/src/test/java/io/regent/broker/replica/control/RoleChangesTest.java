@@ -119,7 +119,7 @@ class RoleChangesTest {
 
         make(change);
         for (int follower : List.of(2, 3)) {
-            var unused = TestRecords.fetch(
+            var _ = TestRecords.fetch(
                     broker, follower, 0, TestRecords.Wanted.at(1).startingAt(1));
         }
 

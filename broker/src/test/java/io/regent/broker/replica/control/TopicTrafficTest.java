@@ -119,7 +119,7 @@ class TopicTrafficTest {
         Map<String, String> expected = eventTypesOfAllTopics();
         kafkas.close();
 
-        try (TopicTraffic unused = new TopicTraffic()) {
+        try (TopicTraffic _ = new TopicTraffic()) {
             assertThat(eventTypesOfAllTopics()).isNotEmpty().isEqualTo(expected);
         }
     }

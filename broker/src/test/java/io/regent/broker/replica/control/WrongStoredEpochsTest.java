@@ -3,7 +3,6 @@ package io.regent.broker.replica.control;
 import static io.regent.broker.replica.control.TestBroker.PARTITION;
 import static io.regent.broker.replica.control.TestBroker.state;
 import static io.regent.broker.replica.control.TestRecords.append;
-import static io.regent.broker.replica.control.TestRecords.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.replica.Partition;
@@ -42,10 +41,10 @@ class WrongStoredEpochsTest {
             try (var fetcher = new SteppedFetcher(replica, follower.context, server.node(), true)) {
                 for (int fetches = 0; fetches < 2; fetches++) {
                     fetcher.fetch(leader.replicas.partitions().require(PARTITION), 1_000);
-                    assertThat(values(replica.log().orElseThrow())).startsWith("a", "b", "a", "b");
+                    assertThat(TestRecords.values(replica.log().orElseThrow())).startsWith("a", "b", "a", "b");
                 }
             }
-            assertThat(values(replica.log().orElseThrow())).endsWith("new");
+            assertThat(TestRecords.values(replica.log().orElseThrow())).endsWith("new");
         }
     }
 

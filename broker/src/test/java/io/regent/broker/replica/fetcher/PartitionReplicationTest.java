@@ -4,7 +4,6 @@ import static io.regent.broker.replica.control.TestBroker.PARTITION;
 import static io.regent.broker.replica.control.TestBroker.state;
 import static io.regent.broker.replica.control.TestRecords.append;
 import static io.regent.broker.replica.control.TestRecords.batch;
-import static io.regent.broker.replica.control.TestRecords.values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -23,6 +22,7 @@ import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.Rejoin.Progress;
 import io.regent.broker.replica.control.PeerServer;
 import io.regent.broker.replica.control.TestBroker;
+import io.regent.broker.replica.control.TestRecords;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -143,7 +143,7 @@ class PartitionReplicationTest {
         assertPaused(replication.apply(partition, next, answer(Errors.OFFSET_MOVED_TO_TIERED_STORAGE)));
 
         assertThat(follower.leaderAndIsr(state(1, EPOCH, 50, List.of(1)))).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-        assertThat(values(follower.context.logs().getLog(PARTITION).orElseThrow()))
+        assertThat(TestRecords.values(follower.context.logs().getLog(PARTITION).orElseThrow()))
                 .containsExactly("a");
     }
 
@@ -153,11 +153,11 @@ class PartitionReplicationTest {
         FetchState next = replication.apply(
                 partition, beginning, answer(batch(0, EPOCH, "a"), batch(1, EPOCH + 1, "b"), batch(2, EPOCH, "c")));
 
-        assertThat(values(partition.log().orElseThrow())).containsExactly("a");
+        assertThat(TestRecords.values(partition.log().orElseThrow())).containsExactly("a");
         assertThat(next.offset()).isEqualTo(1);
 
         assertPaused(replication.apply(partition, next, answer(batch(1, EPOCH + 1, "b"))));
-        assertThat(values(partition.log().orElseThrow())).containsExactly("a");
+        assertThat(TestRecords.values(partition.log().orElseThrow())).containsExactly("a");
     }
 
     @Test
@@ -581,7 +581,7 @@ class PartitionReplicationTest {
         follower.leaderAndIsr(state(1, EPOCH + 1, 60, List.of(1)));
         FetchState begun = begin(EPOCH + 1, 3);
 
-        assertThat(values(log)).containsExactly("a");
+        assertThat(TestRecords.values(log)).containsExactly("a");
         assertThat(begun.offset()).isEqualTo(1);
     }
 
@@ -598,7 +598,7 @@ class PartitionReplicationTest {
         for (PartitionData stale :
                 List.of(diverging, answer(Errors.OFFSET_OUT_OF_RANGE), answer(batch(1, EPOCH, "late")))) {
             replication.apply(partition, former, stale);
-            assertThat(values(partition.log().orElseThrow())).containsExactly("acknowledged");
+            assertThat(TestRecords.values(partition.log().orElseThrow())).containsExactly("acknowledged");
         }
     }
 

@@ -54,7 +54,7 @@ final class TalliedLoad implements AutoCloseable {
         for (BufferedReader output : List.of(process.inputReader(UTF_8), process.errorReader(UTF_8))) {
             Thread.ofPlatform().daemon().start(() -> output.lines().forEach(this::record));
         }
-        var unused = sender.scheduleAtFixedRate(this::send, 0, 1_000_000 / recordsPerSecond, TimeUnit.MICROSECONDS);
+        var _ = sender.scheduleAtFixedRate(this::send, 0, 1_000_000 / recordsPerSecond, TimeUnit.MICROSECONDS);
     }
 
     String topic() {

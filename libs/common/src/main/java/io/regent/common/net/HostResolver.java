@@ -143,7 +143,7 @@ public final class HostResolver {
         name.isRunning = true;
         running++;
         if (!name.addresses.isEmpty()) {
-            var unused = outcome.completeOnTimeout(name.addresses, PATIENCE_MS, TimeUnit.MILLISECONDS);
+            var _ = outcome.completeOnTimeout(name.addresses, PATIENCE_MS, TimeUnit.MILLISECONDS);
         }
     }
 

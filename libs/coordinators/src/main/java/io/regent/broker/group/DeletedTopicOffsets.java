@@ -237,7 +237,7 @@ final class DeletedTopicOffsets {
                 .storedTopics(
                         topics.stream().collect(Collectors.toMap(Incarnation::name, lastCommitMs::get, Math::max)));
         lookup = new CompletableFuture<>();
-        var unused = read.whenComplete((stored, failure) -> events.execute(() -> {
+        var _ = read.whenComplete((stored, failure) -> events.execute(() -> {
             if (failure == null) {
                 doubts.forEach(
                         (topic, announced) -> decide(topic, announced, Optional.ofNullable(stored.get(topic.name()))));

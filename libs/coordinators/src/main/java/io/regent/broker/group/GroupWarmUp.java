@@ -84,7 +84,7 @@ final class GroupWarmUp {
     private static void heartbeat(GroupCoordinatorShard groups) {
         var request = new HeartbeatRequestData().setGroupId(NAME).setMemberId(NAME);
         var result = groups.classicGroupHeartbeat(context(ApiKeys.HEARTBEAT), ClassicMessages.of(request));
-        var unused = ClassicMessages.to(HeartbeatResponseData::new).apply(result.response());
+        var _ = ClassicMessages.to(HeartbeatResponseData::new).apply(result.response());
     }
 
     private static void commit(GroupCoordinatorShard groups, TopicSnapshot topics) {
@@ -97,7 +97,7 @@ final class GroupWarmUp {
                 .setTopics(List.of(topic));
         var result = groups.commitOffset(context(ApiKeys.OFFSET_COMMIT), ClassicMessages.of(request, topics));
         result.records().forEach(offset -> replay(groups, GroupRecords.readableByAll(offset)));
-        var unused = ClassicMessages.to(OffsetCommitResponseData::new).apply(result.response());
+        var _ = ClassicMessages.to(OffsetCommitResponseData::new).apply(result.response());
     }
 
     private static void replay(GroupCoordinatorShard groups, CoordinatorRecord change) {

@@ -127,7 +127,7 @@ final class UnreplicatedWrites {
         }
         offsetCount += offsets.size();
         writes.add(new Write(firstOffset + records.size(), offsets, () -> {}, replicated));
-        var unused = replicated.whenComplete((done, failure) -> records.forEach(commit ->
+        var _ = replicated.whenComplete((done, failure) -> records.forEach(commit ->
                 waitingCommits.computeIfPresent(keyOf(commit), (key, count) -> count == 1 ? null : count - 1)));
     }
 

@@ -118,7 +118,7 @@ public final class TakeoverWaits {
         synchronized void afterWaitingRequests(Runnable action) {
             if (isReleasing || !waiting.isEmpty()) {
                 CompletableFuture<Void> turn = new CompletableFuture<>();
-                var unused = turn.thenRun(action);
+                var _ = turn.thenRun(action);
                 waiting.add(turn);
             }
         }

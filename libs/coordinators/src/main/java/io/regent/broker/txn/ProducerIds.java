@@ -86,7 +86,7 @@ public final class ProducerIds {
         long id = next++;
         long left = current.last() - id;
         if (following == null && left * 100 <= current.size() * PREFETCH_AT_PERCENT) {
-            var unused = reserveNext();
+            var _ = reserveNext();
         }
         return id;
     }

@@ -39,7 +39,7 @@ final class TaskQueue {
 
     /** @param next gets the result or the failure */
     <T> void when(CompletableFuture<T> awaited, BiConsumer<T, Throwable> next) {
-        var unused = awaited.whenComplete(
+        var _ = awaited.whenComplete(
                 (result, failure) -> thread.execute(() -> next.accept(result, Errors.maybeUnwrapException(failure))));
     }
 

@@ -115,7 +115,7 @@ class GroupDeletionsTest {
 
     @Test
     void whatACleanUpSparedExpiresLater() {
-        var unused = groups.commit(GROUP, 0, 1);
+        var _ = groups.commit(GROUP, 0, 1);
         groups.time.sleep(RETENTION_MS);
         groups.cleanUp();
         groups.replicate();
@@ -143,7 +143,7 @@ class GroupDeletionsTest {
     @ParameterizedTest
     @EnumSource
     void anExplicitDeletionRemovesAPendingFirstCommit(Deletion deletion) {
-        var unused = groups.commit(GROUP, 0, 1);
+        var _ = groups.commit(GROUP, 0, 1);
 
         deletion.run(groups);
 
@@ -174,7 +174,7 @@ class GroupDeletionsTest {
 
     @Test
     void aTopicThatIsDeletedDuringALoadLosesItsOffsets() {
-        var unused = groups.commit(GROUP, IntStream.of(0, 1), 1);
+        var _ = groups.commit(GROUP, IntStream.of(0, 1), 1);
         groups.resign();
         groups.elect();
 
@@ -207,7 +207,7 @@ class GroupDeletionsTest {
     /** Earlier versions wrote this order when a clean-up met a first commit. */
     @Test
     void aLoadKeepsOffsetsThatOnlyTheTombstoneOfTheirGroupFollows() {
-        var unused = groups.commit(GROUP, 0, 1);
+        var _ = groups.commit(GROUP, 0, 1);
         groups.write(newGroupMetadataTombstoneRecord(GROUP));
 
         groups.reload();

@@ -160,7 +160,7 @@ class GroupRoleChangesTest {
 
     @Test
     void aCleanUpThatStalledWhileAnotherBrokerLedDeletesNothing() {
-        var unused = groups.commit(COMMITTING, 0, 1);
+        var _ = groups.commit(COMMITTING, 0, 1);
         groups.replicate();
         groups.time.sleep(SteppedGroups.RETENTION_MS);
         groups.partitions.beforeAppend = () -> {

@@ -525,7 +525,7 @@ class LocalGroupCoordinatorTest {
         partitions.beforeRead = () -> {
             reading.countDown();
             try {
-                var unused = closed.await(300, TimeUnit.MILLISECONDS);
+                var _ = closed.await(300, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 interrupted.set(true);
             }

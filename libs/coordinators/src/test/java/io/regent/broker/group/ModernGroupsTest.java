@@ -174,7 +174,7 @@ class ModernGroupsTest {
     }
 
     private static boolean announcesBlocking(Runnable work) {
-        boolean unused = Blocking.takeAnnouncement();
+        boolean _ = Blocking.takeAnnouncement();
         work.run();
         return Blocking.takeAnnouncement();
     }

@@ -283,7 +283,7 @@ public final class SteppedGroups implements AutoCloseable {
                 .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
                 .setProtocols(protocols);
         CompletableFuture<JoinGroupResponseData> response = new CompletableFuture<>();
-        var unused = groups.changeAsClassic(
+        var _ = groups.changeAsClassic(
                         group,
                         shard -> shard.classicGroupJoin(
                                 Relocated.context(context(ApiKeys.JOIN_GROUP)), request, response, true))

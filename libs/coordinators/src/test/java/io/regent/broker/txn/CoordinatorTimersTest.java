@@ -111,7 +111,7 @@ class CoordinatorTimersTest {
     void aTransactionWhoseCommitIsBeingWrittenIsNotAborted() {
         ProducerIdAndEpoch producer = coordinator.begin(ID, ORDERS);
         coordinator.pass(TRANSACTION_TIMEOUT_MS);
-        var unused = coordinator.request(ID, new TransactionOperation.EndTransaction(producer, true));
+        var _ = coordinator.request(ID, new TransactionOperation.EndTransaction(producer, true));
 
         assertThat(stateAfter(ABORT_INTERVAL_MS)).contains(TransactionState.PREPARE_COMMIT);
         assertThat(stateAfter(ABORT_INTERVAL_MS)).contains(TransactionState.PREPARE_COMMIT);
@@ -123,7 +123,7 @@ class CoordinatorTimersTest {
     void anIdDoesNotExpireWhileAWriteToItIsUnderWay(TransactionState written) {
         ProducerIdAndEpoch producer = initialize();
         coordinator.pass(EXPIRATION_MS - ABORT_INTERVAL_MS);
-        var unused = written == TransactionState.EMPTY
+        var _ = written == TransactionState.EMPTY
                 ? coordinator.init(ID)
                 : coordinator.request(ID, new TransactionOperation.AddPartitions(producer, Set.of(ORDERS)));
 
@@ -136,7 +136,7 @@ class CoordinatorTimersTest {
         initialize();
         coordinator.pass(EXPIRATION_MS - ABORT_INTERVAL_MS);
         coordinator.refusal = Optional.of(Errors.NOT_ENOUGH_REPLICAS);
-        var unused = coordinator.init(ID);
+        var _ = coordinator.init(ID);
         coordinator.refusal = Optional.empty();
 
         assertThat(stateAfter(ABORT_INTERVAL_MS)).isEmpty();

@@ -54,7 +54,7 @@ class RepeatedTransactionRequestsTest {
     }
 
     private ProducerIdAndEpoch twice(TransactionOperation request, Meanwhile meanwhile) {
-        var unused = coordinator.request(ID, request);
+        var _ = coordinator.request(ID, request);
         switch (meanwhile) {
             case NOTHING -> {}
             case REPLICATION -> coordinator.replicate();

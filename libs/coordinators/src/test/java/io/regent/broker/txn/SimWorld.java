@@ -382,7 +382,7 @@ final class SimWorld {
                 });
             }
         }
-        var unused = brokers.get(broker)
+        var _ = brokers.get(broker)
                 .markerWrites()
                 .write(markers)
                 .thenAccept(errors -> events.after(0, () -> {

@@ -98,7 +98,7 @@ class TransactionHistoriesTest {
     }
 
     private void send(String id, TransactionOperation request) {
-        var unused = live.request(id, request);
+        var _ = live.request(id, request);
     }
 
     /** Replicates what the coordinator has written, which may cause further writes. */

@@ -105,7 +105,7 @@ class TransactionStateMachineTest {
     @Test
     void anIdWhoseFirstRecordWasRefusedIsForgotten() {
         coordinator.refusal = Optional.of(Errors.NOT_ENOUGH_REPLICAS);
-        var unused = coordinator.init("transfer");
+        var _ = coordinator.init("transfer");
         coordinator.refusal = Optional.empty();
 
         coordinator.pass(CoordinatorFixture.EXPIRATION_MS + CoordinatorFixture.ABORT_INTERVAL_MS);
@@ -123,7 +123,7 @@ class TransactionStateMachineTest {
         }
         coordinator.refusal = Optional.empty();
 
-        var unused = coordinator.init("transfer");
+        var _ = coordinator.init("transfer");
         coordinator.replicate();
 
         assertThat(coordinator.find("transfer").metadata().orElseThrow().producer())
@@ -197,7 +197,7 @@ class TransactionStateMachineTest {
     @Test
     void idsThatNobodyUsesAreDeletedInBatchesThatTheLogTakes() {
         for (int number = 0; number < 10; number++) {
-            var unused = coordinator.init("id-" + number);
+            var _ = coordinator.init("id-" + number);
         }
         coordinator.replicate();
         coordinator.batches.clear();
@@ -304,7 +304,7 @@ class TransactionStateMachineTest {
     void theNextCoordinatorFencesAProducerThatAnotherOneHasReplaced() {
         CompletableFuture<PendingOperation.Outcome> first = coordinator.init("transfer");
         coordinator.replicate();
-        var unused = coordinator.init("transfer");
+        var _ = coordinator.init("transfer");
         coordinator.replicate();
         coordinator.resign(2);
         coordinator.elect(3);

@@ -228,7 +228,7 @@ final class LogAppender {
             return append(checked, AppendOrigin.REPLICATION, VerificationGuard.SENTINEL, nowMs);
         }
         for (MemoryRecords piece : pieces) {
-            LogAppendInfo unused = append(
+            LogAppendInfo _ = append(
                     BatchChecks.summarize(piece, info.logStartOffset()),
                     AppendOrigin.REPLICATION,
                     VerificationGuard.SENTINEL,

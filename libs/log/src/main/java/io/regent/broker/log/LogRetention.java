@@ -70,7 +70,7 @@ enum LogRetention {
             retired.add(segment);
             excessBytes -= segment.size();
         }
-        return retired;
+        return List.copyOf(retired);
     }
 
     private static long endOf(LogSegment segment, SegmentStore store) {

@@ -174,7 +174,7 @@ public final class ProducerBudget {
 
     private void enforceLater(AtomicBoolean scheduled, long delayMs) {
         if (scheduled.compareAndSet(false, true)) {
-            var unused = scheduler.scheduleOnce(
+            var _ = scheduler.scheduleOnce(
                     "producer-budget",
                     () -> {
                         scheduled.set(false);

@@ -179,6 +179,6 @@ record RecordedEpochs(SegmentStore store, long startOffset, long endOffset, List
                 nearest.add(sound.header());
             }
         }
-        return nearest;
+        return List.copyOf(nearest);
     }
 }

@@ -117,8 +117,7 @@ public final class RepeatedReads {
     }
 
     private void continueAfter(long delayMs) {
-        var unused =
-                scheduler.scheduleOnce("verify-served-records", () -> takeNext().ifPresent(this::verify), delayMs);
+        var _ = scheduler.scheduleOnce("verify-served-records", () -> takeNext().ifPresent(this::verify), delayMs);
     }
 
     private void verify(Suspect suspect) {

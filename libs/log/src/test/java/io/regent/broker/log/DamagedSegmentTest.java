@@ -113,6 +113,10 @@ class DamagedSegmentTest {
 
     @Test
     void rebuildingAnIndexKeepsTheRecordsBehindDamage() throws IOException {
+        rebuildAnIndexOverDamage();
+    }
+
+    private void rebuildAnIndexOverDamage() throws IOException {
         flipInBatch(3, VALUE_BYTE, 1);
         Files.delete(file(0, ".index"));
         log = fixture.open(CONFIG, CLEAN);
@@ -140,7 +144,7 @@ class DamagedSegmentTest {
 
     @Test
     void aStartKnowsTheDamageThatTheLastRunHasFound() throws IOException {
-        rebuildingAnIndexKeepsTheRecordsBehindDamage();
+        rebuildAnIndexOverDamage();
         fixture.scheduler.advance(0);
         log.close();
         log = fixture.open(CONFIG, CLEAN);
@@ -169,7 +173,7 @@ class DamagedSegmentTest {
         Files.createFile(file(0, ".log.deleted"));
         Files.createFile(file(0, ".index.deleted"));
 
-        aMissingFirstSegmentDoesNotRaiseTheLogStart();
+        loseTheFirstSegmentAndExpectTheSameLogStart();
     }
 
     @Test
@@ -201,6 +205,10 @@ class DamagedSegmentTest {
 
     @Test
     void aMissingFirstSegmentDoesNotRaiseTheLogStart() throws IOException {
+        loseTheFirstSegmentAndExpectTheSameLogStart();
+    }
+
+    private void loseTheFirstSegmentAndExpectTheSameLogStart() throws IOException {
         Files.delete(file(0, ".log"));
         log = fixture.open(CONFIG, CLEAN);
 

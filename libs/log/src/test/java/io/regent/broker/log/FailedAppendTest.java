@@ -5,7 +5,6 @@ import static io.regent.broker.log.LogFixture.START_MS;
 import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -66,7 +65,7 @@ class FailedAppendTest {
                     .isPresent();
             assertThat(endTransaction(log)).isNull();
             append(log, "late");
-            assertThat(values(log, 3)).contains("late");
+            assertThat(LogFixture.values(log, 3)).contains("late");
             assertThat(fixture.failures.hasOfflineLogDir(log.logDir())).isFalse();
         });
 
@@ -120,6 +119,6 @@ class FailedAppendTest {
             batch.forEach(record -> offsets.add(record.offset()));
         }
         assertThat(offsets).isSorted().doesNotHaveDuplicates().startsWith(0L, 1L, 2L, 3L);
-        assertThat(values(found, 0)).startsWith("1", "2", "3", "4");
+        assertThat(LogFixture.values(found, 0)).startsWith("1", "2", "3", "4");
     }
 }

@@ -2,7 +2,6 @@ package io.regent.broker.log;
 
 import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.config;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.batch.FetchedRecordsSplitter;
@@ -41,7 +40,7 @@ class FetchedRecordsSplitterTest {
         PartitionLog follower = new LogFixture(temp.resolve("follower")).open(config);
         var info = follower.appendAsFollower(fetched(), Integer.MAX_VALUE);
         assertThat(info.lastOffset()).isEqualTo(30);
-        assertThat(values(follower, 0)).isEqualTo(values(leader, 0));
+        assertThat(LogFixture.values(follower, 0)).isEqualTo(LogFixture.values(leader, 0));
         return follower;
     }
 

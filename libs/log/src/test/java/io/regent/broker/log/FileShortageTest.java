@@ -96,7 +96,7 @@ class FileShortageTest {
             ClassPath.from(Starved.class.getClassLoader()).getAllClasses().stream()
                     .filter(each -> each.getPackageName().equals(Starved.class.getPackageName()))
                     .forEach(each -> {
-                        var unused = each.load();
+                        var _ = each.load();
                     });
             for (int free : new int[] {100, 0, 1, 2, 3}) {
                 writeWith(free, Path.of(arguments[0], "free-" + free));

@@ -5,7 +5,6 @@ import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,7 +45,7 @@ class LogRetentionTest {
 
         assertThat(log.deleteOldSegments()).isEqualTo(2);
         assertThat(log.logStartOffset()).isEqualTo(2);
-        assertThat(values(log, 2)).containsExactly("3");
+        assertThat(LogFixture.values(log, 2)).containsExactly("3");
     }
 
     @Test

@@ -103,7 +103,7 @@ class LogSliceTest {
 
         while (!truncations.isDone()) {
             try {
-                var unused = log.read(45, 4096, FetchIsolation.LOG_END, true);
+                var _ = log.read(45, 4096, FetchIsolation.LOG_END, true);
             } catch (KafkaException e) {
                 assertThat(e).hasMessageNotContaining("Disk error");
             }

@@ -7,7 +7,6 @@ import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.idempotent;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,7 +69,7 @@ class PartitionLogTest {
         assertThat(first.lastOffset()).isEqualTo(1);
         assertThat(second.firstOffset()).isEqualTo(2);
         assertThat(log.logEndOffset()).isEqualTo(3);
-        assertThat(values(log, 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2", "3");
     }
 
     @Test
@@ -83,7 +82,7 @@ class PartitionLogTest {
                     assertThat(stored.compressionType().name).isEqualTo("zstd");
                     assertThat(stored.partitionLeaderEpoch()).isEqualTo(EPOCH);
                 });
-        assertThat(values(log, 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2");
     }
 
     @Test
@@ -222,7 +221,7 @@ class PartitionLogTest {
         assertThat(log.logEndOffset()).isEqualTo(21);
         assertThat(log.latestEpoch()).hasValue(4);
         assertThat(log.endOffsetForEpoch(3)).contains(new OffsetAndEpoch(20, 3));
-        assertThat(values(log, 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2");
     }
 
     @Test
@@ -250,7 +249,7 @@ class PartitionLogTest {
         log.appendAsFollower(MemoryRecords.readableRecords(torn), Integer.MAX_VALUE);
 
         assertThat(log.logEndOffset()).isEqualTo(1);
-        assertThat(values(log, 0)).containsExactly("1");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1");
     }
 
     @Test
@@ -267,7 +266,7 @@ class PartitionLogTest {
         assertThat(log.latestEpoch()).hasValue(EPOCH);
         assertThat(append(log, idempotent(7, 0, 1, record("a", "new"))).firstOffset())
                 .isEqualTo(1);
-        assertThat(values(log, 0)).containsExactly("1", "new");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "new");
     }
 
     /**
@@ -343,10 +342,10 @@ class PartitionLogTest {
 
         log.truncateTo(3);
 
-        assertThat(values(log, 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2", "3");
         assertThat(log.numberOfSegments()).isEqualTo(2);
         append(log, "4b");
-        assertThat(values(log, 0)).containsExactly("1", "2", "3", "4b");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2", "3", "4b");
     }
 
     @Test
@@ -482,6 +481,6 @@ class PartitionLogTest {
         append(log, "first of about a hundred bytes with overhead", "second of about a hundred bytes", "third");
 
         assertThat(log.numberOfSegments()).isGreaterThan(1);
-        assertThat(values(log, 0)).hasSize(3);
+        assertThat(LogFixture.values(log, 0)).hasSize(3);
     }
 }

@@ -121,6 +121,7 @@ class ProducerStatesTest {
             restartOnEachOthersFiles();
         }
 
+        @SuppressWarnings("DistinctVarargsChecker") // Each call draws another random offset.
         void step() throws IOException {
             switch (random.nextInt(50)) {
                 case 0, 1, 2, 3, 4, 5 ->

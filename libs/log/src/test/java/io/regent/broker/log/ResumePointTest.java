@@ -5,7 +5,6 @@ import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.idempotent;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.files.ResumePointFile;
@@ -81,7 +80,7 @@ class ResumePointTest {
 
         recover(BATCHES);
 
-        assertThat(values(log, BATCHES - 1)).containsExactly("v", "kept");
+        assertThat(LogFixture.values(log, BATCHES - 1)).containsExactly("v", "kept");
         assertThat(log.damage().ranges()).isEmpty();
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The first of a log's two segments is leased. */
 class SegmentLeaseTest {
-    private enum Change {
+    enum Change {
         TRUNCATION,
         COMPACTION,
         RETENTION,

@@ -5,7 +5,6 @@ import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -91,7 +90,7 @@ class TimeIndexChecksTest {
         appendAt(START_MS + 1);
         appendAt(START_MS + 2);
 
-        assertThat(values(log, 0)).hasSize(RECORDS + 3);
+        assertThat(LogFixture.values(log, 0)).hasSize(RECORDS + 3);
         assertThat(offsetAt(START_MS)).isEqualTo(RECORDS - 1);
         assertThat(offsetAt(ListOffsetsRequest.MAX_TIMESTAMP)).isEqualTo(RECORDS + 2);
     }

@@ -5,7 +5,6 @@ import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -139,7 +138,7 @@ class UnmappedIndexesTest {
 
     private void assertRecords() {
         for (int offset = 0; offset < expected.size(); offset++) {
-            assertThat(values(log, offset)).isEqualTo(expected.subList(offset, expected.size()));
+            assertThat(LogFixture.values(log, offset)).isEqualTo(expected.subList(offset, expected.size()));
             assertThat(log.fetchOffsetByTimestamp(START_MS + offset).orElseThrow().offset)
                     .isEqualTo(offset);
         }

@@ -33,7 +33,7 @@ public final class Calls {
      * outcome forever.
      */
     public static <T> void then(CompletableFuture<T> call, Consumer<T> onResult, Consumer<ZkFailure> onFailure) {
-        var unused = call.whenComplete((result, thrown) -> {
+        var _ = call.whenComplete((result, thrown) -> {
             try {
                 if (thrown == null) {
                     onResult.accept(result);
@@ -137,7 +137,7 @@ public final class Calls {
             }
             int index = started++;
             // Composing turns an exception of the call into a failure. The callback below would swallow it.
-            var unused = CompletableFuture.completedFuture(items.get(index))
+            var _ = CompletableFuture.completedFuture(items.get(index))
                     .thenCompose(call)
                     .whenComplete((result, thrown) -> {
                         if (thrown != null) {

@@ -71,7 +71,7 @@ public final class EnsembleWatch implements AutoCloseable {
     /** Starts a watch, whose first round begins at once. */
     public static EnsembleWatch start(ZkSettings settings) {
         EnsembleWatch watch = new EnsembleWatch(settings, HostResolver.SYSTEM);
-        var unused = watch.thread.scheduleWithFixedDelay(watch::queryAll, 0, ROUND_PAUSE_MS, TimeUnit.MILLISECONDS);
+        var _ = watch.thread.scheduleWithFixedDelay(watch::queryAll, 0, ROUND_PAUSE_MS, TimeUnit.MILLISECONDS);
         return watch;
     }
 

@@ -33,7 +33,7 @@ final class ExecutorThread implements SessionThread, AutoCloseable {
 
     @Override
     public void schedule(long delayMs, Runnable task) {
-        var unused = executor.schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS);
+        var _ = executor.schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -67,6 +67,7 @@ public final class ReadOnlySession implements ZkSession, AutoCloseable {
         return session.handle().map(this::readOnly);
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private ZkHandle readOnly(ZkHandle handle) {
         if (lastHandle == null || lastHandle.handle() != handle) {
             lastHandle = new ReadOnlyHandle(handle, session.thread(), observer);

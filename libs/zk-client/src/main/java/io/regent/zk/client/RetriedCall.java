@@ -59,7 +59,7 @@ public final class RetriedCall<T> {
                 // ZooKeeper serves a session's calls in order, so there is no need to wait for the reply.
                 var unusedSync = handle.sync("/");
                 // A call that throws must fail the result too, or its caller would wait forever.
-                var unused = CompletableFuture.completedFuture(handle)
+                var _ = CompletableFuture.completedFuture(handle)
                         .thenCompose(call)
                         .whenComplete(this::settle);
             });

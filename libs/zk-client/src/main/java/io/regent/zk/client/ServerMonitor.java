@@ -159,7 +159,7 @@ final class ServerMonitor implements Runnable {
 
     private void query(InetSocketAddress server) {
         if (security.hasTls() && !evidence.silent().contains(server)) {
-            var unused = tlsQueries.tryAcquire(Time.SYSTEM.hiResClockMs());
+            var _ = tlsQueries.tryAcquire(Time.SYSTEM.hiResClockMs());
         }
         ServerEvidence ofThisWait = evidence;
         Thread.ofPlatform().daemon().name("zookeeper-examine").start(() -> {

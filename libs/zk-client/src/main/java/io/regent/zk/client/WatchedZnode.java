@@ -76,6 +76,7 @@ public final class WatchedZnode<T> {
      * Sets the watch in this session, and reads. To be called after a reconnect too, since missed changes are not
      * replayed.
      */
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     public void watch(ZkHandle handle) {
         if (handle != watchedHandle) {
             watchedHandle = handle;
@@ -95,6 +96,7 @@ public final class WatchedZnode<T> {
         readAgain();
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void watchFailed(ZkHandle handle, ZkFailure failure) {
         if (failure.is(Code.UNIMPLEMENTED)) {
             watchesEachChild = true;
@@ -116,6 +118,7 @@ public final class WatchedZnode<T> {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void read(ZkHandle handle) {
         reading = true;
         stale = false;
@@ -150,6 +153,7 @@ public final class WatchedZnode<T> {
      * Watches the children that have no watch yet. This runs alongside the read, so as not to delay it. A child may
      * therefore change before its watch is set, so another read follows.
      */
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void watchNewChildren(ZkHandle handle, List<String> names) {
         for (String name : names) {
             if (handle == watchedHandle && watchedChildren.add(name)) {

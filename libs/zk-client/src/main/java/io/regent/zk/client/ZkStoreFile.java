@@ -80,7 +80,7 @@ public final class ZkStoreFile {
             ConfigException fault = fault("the file holds no private key");
             for (String alias : Collections.list(store.aliases())) {
                 if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate certificate) {
-                    var unused = store.getKey(alias, password.toCharArray());
+                    var _ = store.getKey(alias, password.toCharArray());
                     Instant from = certificate.getNotBefore().toInstant();
                     Instant until = certificate.getNotAfter().toInstant();
                     if (!now.isBefore(from) && !now.isAfter(until)) {
@@ -121,7 +121,7 @@ public final class ZkStoreFile {
                         .flatMap(Stream::of)
                         .forEach(each -> found.add((X509Certificate) each));
             }
-            return found;
+            return List.copyOf(found);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             // The next connection fails for the same reason, and reports it.
             return List.of();
@@ -134,7 +134,7 @@ public final class ZkStoreFile {
             throw fault(Files.exists(file) ? "the file cannot be read" : "the file does not exist");
         }
         try {
-            var unused = KeyStoreFileType.fromPropertyValueOrFileName(type, location);
+            var _ = KeyStoreFileType.fromPropertyValueOrFileName(type, location);
         } catch (IllegalArgumentException e) {
             throw fault("the file's type is unknown; set " + prefix + ".type to one of "
                     + List.of(KeyStoreFileType.values()));

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,9 +82,9 @@ final class ZkTls {
                     ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET + "=" + socket + ": TLS needs " + NETTY_SOCKET);
         }
         // Check only that the key store can be loaded. Its key matters only if a server asks for a certificate.
-        var unused = store(KEY_STORE, properties).keyFault(Instant.now());
+        var _ = store(KEY_STORE, properties).keyFault(Instant.now());
         store(TRUST_STORE, properties).checkCertificates();
-        return properties;
+        return Collections.unmodifiableMap(properties);
     }
 
     static ZkStoreFile store(String prefix, Map<String, String> properties) {

@@ -124,7 +124,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
 
     private static void requireValid(ZkSettings settings) {
         try {
-            var unused = new ConnectStringParser(settings.connect());
+            var _ = new ConnectStringParser(settings.connect());
         } catch (IllegalArgumentException e) {
             throw ZkUnreachableException.unusable(settings, e);
         }
@@ -241,7 +241,7 @@ public final class ZooKeeperSession implements ZkSession, AutoCloseable {
                 .copy();
         if (closed && state != State.CONNECTED) {
             // The client would wait for its next attempt to connect, which takes seconds if the host is gone.
-            var unused = last.thenCompose(
+            var _ = last.thenCompose(
                     released -> ended.completeOnTimeout(null, DISCONNECTED_WAIT_MS, TimeUnit.MILLISECONDS));
         }
         try {

@@ -200,7 +200,7 @@ public final class EntityConfigs {
         }
         clients.ifPresent(parent -> removals.add(List.of(self, Op.delete(parent.path(), -1))));
         removals.add(List.of(self));
-        return removals;
+        return List.copyOf(removals);
     }
 
     private static Op create(String path, byte[] data, CreateMode mode) {

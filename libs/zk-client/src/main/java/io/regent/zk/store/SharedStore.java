@@ -126,7 +126,7 @@ public final class SharedStore<K, V> implements AutoCloseable {
             return result;
         }
         StoreUpdate<K, V> update = new StoreUpdate<>(session, layout, mirror, changes);
-        var unused = RetriedCall.call(session, handle -> enqueue(update::attempt))
+        var _ = RetriedCall.call(session, handle -> enqueue(update::attempt))
                 .exceptionallyCompose(thrown -> thrown instanceof ZkUnreachableException
                         ? CompletableFuture.completedFuture(
                                 update.giveUp(new TimeoutException("ZooKeeper cannot be reached")))
@@ -152,7 +152,7 @@ public final class SharedStore<K, V> implements AutoCloseable {
     }
 
     private void keepHouse() {
-        var unused = inBackground(mirror::keepHouse)
+        var _ = inBackground(mirror::keepHouse)
                 .thenRun(() -> session.thread().schedule(HOUSEKEEPING_MS, this::keepHouse));
     }
 

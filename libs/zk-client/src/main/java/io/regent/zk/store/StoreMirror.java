@@ -96,7 +96,7 @@ final class StoreMirror<K, V> {
         boolean wasCurrent = isCurrent;
         isCurrent = false;
         // This session's server may lag behind. It handles the following reads after the sync.
-        var unused = handle.sync("/");
+        var _ = handle.sync("/");
         return notifications
                 .readNew(handle)
                 // A deleted parent is listed as an empty one.

@@ -42,7 +42,7 @@ class EnsembleWatchTest {
         private void serve() {
             while (!socket.isClosed()) {
                 try (Socket client = socket.accept()) {
-                    var unused = client.getInputStream().readNBytes(4);
+                    var _ = client.getInputStream().readNBytes(4);
                     client.getOutputStream().write(response.getBytes(US_ASCII));
                 } catch (IOException closed) {
                     // The loop ends if it was the server that closed.

@@ -46,12 +46,13 @@ final class ScramProvider extends Provider {
     }
 
     /** Does nothing where the brokers share the test's class path. */
+    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
     static synchronized void install() {
         if (LIBRARIES == ClusterPlan.class.getClassLoader()) {
             return;
         }
         // The class registers Kafka's providers when it is initialized, which must not happen after the removal.
-        var unused = new ScramLoginModule();
+        var _ = new ScramLoginModule();
         Stream.of(Security.getProviders())
                 .filter(provider -> provider.getClass().getClassLoader() == LIBRARIES)
                 .filter(provider -> provider.getName().startsWith("SASL/SCRAM"))
@@ -66,6 +67,7 @@ final class ScramProvider extends Provider {
     /** Returns null to callers outside the brokers, which makes the JVM try the next provider. */
     private static final class Factory implements SaslServerFactory, SaslClientFactory {
 
+        @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
         private static boolean isOfBrokers(CallbackHandler handler) {
             return handler != null && handler.getClass().getClassLoader() == LIBRARIES;
         }

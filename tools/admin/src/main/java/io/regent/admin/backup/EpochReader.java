@@ -5,7 +5,6 @@ import io.regent.admin.disk.LogFiles;
 import io.regent.metadata.znode.ClusterIdZnode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -49,7 +48,7 @@ final class EpochReader {
                 reader.scan(segments.get(i), to);
             }
         }
-        return new ArrayList<>(
+        return List.copyOf(
                 reader.byOffset.subMap(reader.byOffset.floorKey(start), end).values());
     }
 

@@ -228,7 +228,7 @@ public final class ZnodeStore implements AutoCloseable {
                                 ANY_VERSION,
                                 (code, at, context, stat) -> complete(reply, code, path, stat),
                                 null);
-                var unused = await(reply);
+                var _ = await(reply);
             }
         });
     }
@@ -310,7 +310,7 @@ public final class ZnodeStore implements AutoCloseable {
         ZooKeeper client = view.client();
         CompletableFuture<Optional<String>> reply = new CompletableFuture<>();
         client.sync(ZnodeTree.ROOT, (code, path, context) -> complete(reply, code, path, path), null);
-        var unused = await(reply);
+        var _ = await(reply);
         return client;
     }
 

@@ -66,7 +66,7 @@ final class HostLossChecks {
         if (!unknown.isEmpty()) {
             findings.add(ofUnknown(unknown, detections));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     private static Finding ofSingleAddress(ServerReport server) {

@@ -100,7 +100,7 @@ final class SettingChecks {
                     List.of(),
                     ""));
         }
-        return findings;
+        return List.copyOf(findings);
     }
 
     /** Names the brokers of Apache Kafka that a change with any tool would make forget a setting. */

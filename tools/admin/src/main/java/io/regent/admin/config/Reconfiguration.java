@@ -173,7 +173,7 @@ public final class Reconfiguration {
                 worstFirst,
                 losses.size(),
                 topic -> topic + ": " + losses.get(topic).text()));
-        return lines;
+        return List.copyOf(lines);
     }
 
     public Document document() {

@@ -91,7 +91,7 @@ public final class ClientSettings {
         try {
             settings.checkJaasEntry(file);
             settings.newChannelBuilder().close();
-            var unused = ZkSecurity.of(settings.resolved());
+            var _ = ZkSecurity.of(settings.resolved());
             return settings;
         } catch (KafkaException | IllegalArgumentException e) {
             throw new CommandFailure("invalid settings in " + file + ": " + settings.explain(e), e);

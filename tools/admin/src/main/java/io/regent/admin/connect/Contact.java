@@ -73,7 +73,7 @@ public record Contact(String address, BrokerProbe probe, List<Node> brokers, Opt
                             })
                             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
         }
-        var unused = CompletableFuture.allOf(attempts.values().toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(attempts.values().toArray(CompletableFuture<?>[]::new))
                 .whenComplete((none, failure) -> first.cancel(false));
         try {
             return first.join();
@@ -108,7 +108,7 @@ public record Contact(String address, BrokerProbe probe, List<Node> brokers, Opt
                 throw new IOException("the broker belongs to another cluster");
             }
             List<Node> brokers = metadata.brokers().stream()
-                    .sorted(Comparator.comparing(Node::id))
+                    .sorted(Comparator.comparingInt(Node::id))
                     .toList();
             if (brokers.isEmpty()) {
                 throw new IOException("the broker has not received metadata from a controller yet");

@@ -169,7 +169,7 @@ public final class RaceWatch implements ZkSession.Listener, AutoCloseable {
         Optional<Integer> former = vacancy().map(Vacated::formerId);
         state = new Held(winner);
         BooleanSupplier isCurrent = () -> holder().equals(elected.holder());
-        var unused = Background.start(() -> confirmation.await(elected, former, isCurrent))
+        var _ = Background.start(() -> confirmation.await(elected, former, isCurrent))
                 .thenAccept(step -> session.thread().execute(() -> {
                     if (isCurrent.getAsBoolean()) {
                         add(step);

@@ -163,7 +163,7 @@ public final class OffsetFile {
             throw new CommandFailure(name + " names no group; give exactly one with --group");
         }
         String group = columns.contains(GROUP) ? cell.apply(GROUP) : Iterables.getOnlyElement(groups);
-        Long earlier = offsets.computeIfAbsent(group, unused -> new HashMap<>()).put(partition, offset);
+        Long earlier = offsets.computeIfAbsent(group, _ -> new HashMap<>()).put(partition, offset);
         if (earlier != null && earlier != offset) {
             throw failure(
                     row, partition + " has the offset " + offset + " here, and " + earlier + " in an earlier line");

@@ -64,7 +64,7 @@ public record UncleanLoss(
                     .ifPresent(first -> losses.put(
                             name, new UncleanLoss(name, first, Map.copyOf(logEnds), Map.copyOf(commits.row(name)))));
         });
-        return losses;
+        return Collections.unmodifiableMap(losses);
     }
 
     private static Table<TopicPartition, String, Long> readCommits(ClusterClient cluster, Consumer<String> warnings) {

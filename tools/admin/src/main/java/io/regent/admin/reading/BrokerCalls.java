@@ -166,7 +166,7 @@ final class BrokerCalls {
     /** Closes each connection when its call has ended. */
     synchronized void release() {
         for (Line line : lines.values()) {
-            var unused = line.call.whenComplete((answer, failure) -> line.client.close());
+            var _ = line.call.whenComplete((answer, failure) -> line.client.close());
         }
         lines.clear();
     }

@@ -135,7 +135,7 @@ public record Approval(
                 staying.add(new Obstacle(each.id(), "it stays on " + Output.brokers(kept.toList())));
             }
         }
-        return staying;
+        return List.copyOf(staying);
     }
 
     /** Builds the move for an entry. Fields that Kafka's file format lacks are taken from the cluster. */

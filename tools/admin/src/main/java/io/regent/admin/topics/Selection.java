@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record Selection(String topic, List<Integer> numbers) {
     public static final Comparator<TopicPartition> BY_NAME =
-            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     public boolean contains(TopicPartition partition) {
         return partition.topic().equals(topic) && (numbers.isEmpty() || numbers.contains(partition.partition()));

@@ -54,7 +54,7 @@ final class TieringSwitch {
     /** A broker that is down, and lacks tiered storage, might not start again. */
     private static void requireKnown(String topic, int broker, IntFunction<Config> settings) {
         try {
-            var unused = settings.apply(broker);
+            var _ = settings.apply(broker);
         } catch (CommandFailure e) {
             throw new CommandFailure(
                     "topic " + topic + " cannot get " + TieredTopics.KEY + "=true while it is unknown whether broker "

@@ -42,7 +42,7 @@ public final class TopicSettings {
             var response = cluster.admin().describeConfigs(Lists.transform(batch, TopicSettings::resource));
             results.putAll(response.values());
             // A timeout runs from the call, so the next batch waits for this one.
-            var unused = cluster.awaitOptional(response.all());
+            var _ = cluster.awaitOptional(response.all());
         }
         return topic -> cluster.await(results.get(resource(topic)), "read the settings of topic " + topic);
     }

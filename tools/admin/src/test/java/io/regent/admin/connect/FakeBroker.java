@@ -36,7 +36,7 @@ final class FakeBroker implements AutoCloseable {
     FakeBroker(int id, Responses responses) throws IOException {
         this.id = id;
         this.responses = responses;
-        var unused = Background.start(this::serve);
+        var _ = Background.start(this::serve);
     }
 
     static ApiVersionsResponseData versions() {
@@ -61,7 +61,7 @@ final class FakeBroker implements AutoCloseable {
     /** Serves one connection, and leaves the next to another thread. */
     private Void serve() throws IOException {
         try (Socket socket = server.accept()) {
-            var unused = Background.start(this::serve);
+            var _ = Background.start(this::serve);
             socket.setTcpNoDelay(true);
             var in = new DataInputStream(socket.getInputStream());
             var out = new DataOutputStream(socket.getOutputStream());

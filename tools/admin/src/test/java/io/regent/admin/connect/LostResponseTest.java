@@ -26,7 +26,7 @@ class LostResponseTest {
     void resultsThatNeverComeShareOneBoundAndTheNextRequestGetsItsOwn() throws IOException {
         try (FakeBroker broker = new FakeBroker(1, LostResponseTest::respond);
                 ClusterClient cluster = connectWithShortTimeout(broker)) {
-            var unused = cluster.admin();
+            var _ = cluster.admin();
             for (int topic = 0; topic < 100; topic++) {
                 assertThatThrownBy(() -> cluster.await(new KafkaFutureImpl<String>(), "create the topic"))
                         .isInstanceOf(CommandFailure.class)

@@ -45,7 +45,7 @@ public final class ClientsCommand implements Callable<Integer> {
             ClusterClients all = ClusterClients.read(cluster, timeout.perNode());
             if (topic != null && all.all().stream().noneMatch(client -> client.uses(topic))) {
                 // This fails for a mistyped or hidden topic, which must not look like one that nobody uses.
-                var unused = cluster.topic(topic);
+                var _ = cluster.topic(topic);
             }
             ClusterClients shown = topic == null ? all : all.ofTopic(topic);
             options.output()

@@ -84,7 +84,7 @@ final class EnterCommand implements Callable<Integer> {
             if (!admits(latest)) {
                 Set<Integer> added = Sets.difference(
                         brokers.get(), attempt.before().maintenance().keySet());
-                var unused = cluster.update(stored -> Optional.of(stored)
+                var _ = cluster.update(stored -> Optional.of(stored)
                         .filter(read -> cluster.setMarks(read, read.marks().withoutMaintenance(added))));
                 output.note("The cluster has changed since that check.");
                 return refuse(latest, output);

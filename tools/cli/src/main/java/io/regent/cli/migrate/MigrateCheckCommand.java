@@ -66,7 +66,7 @@ final class MigrateCheckCommand extends StepCommand {
         report.count(records.snapshot());
         Map<String, String> dynamic = DynamicSettings.of(records.snapshot(), broker.id())
                 .neededInFile(records.listenerSettings().getOrDefault(Integer.toString(broker.id()), Map.of()));
-        var unused = new NewProperties(old, dynamic, chosen, report);
+        var _ = new NewProperties(old, dynamic, chosen, report);
         kafka.check(NewProperties.preview(old, dynamic, chosen, broker), broker, records.snapshot(), output, report);
         ChangedMeanings.check(old, broker, records.snapshot(), report);
         MinIsrConversion.check(old, chosen, broker, Optional.of(cluster), records.snapshot(), report);

@@ -322,7 +322,7 @@ public final class ConsumeCommand implements Runnable {
             out.close();
         }
         if (group != null) {
-            var unused = Uninterruptibles.awaitUninterruptibly(ended, ConsumeLoop.REQUEST_TIMEOUT.plus(LEAVE_TIMEOUT));
+            var _ = Uninterruptibles.awaitUninterruptibly(ended, ConsumeLoop.REQUEST_TIMEOUT.plus(LEAVE_TIMEOUT));
         }
     }
 }

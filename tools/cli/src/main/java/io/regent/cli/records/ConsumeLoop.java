@@ -252,7 +252,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         if (!isReady || isEnding) {
             throw new TimeoutException();
         }
-        var unused = consumer.endOffsets(consumer.assignment(), REQUEST_TIMEOUT);
+        var _ = consumer.endOffsets(consumer.assignment(), REQUEST_TIMEOUT);
         return true;
     }
 

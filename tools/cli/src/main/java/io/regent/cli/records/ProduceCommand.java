@@ -197,7 +197,7 @@ public final class ProduceCommand implements Callable<Integer> {
     /** Returns whether all input was read. */
     private boolean write(Message.Parser parser, Producer<byte[], byte[]> producer, ProducedLines deliveries) {
         BiConsumer<ProducerRecord<byte[], byte[]>, Callback> sink = (record, callback) -> {
-            var unused = producer.send(record, callback);
+            var _ = producer.send(record, callback);
         };
         CompletableFuture<Boolean> input = Background.start(() -> send(parser, sink, deliveries));
         // After Ctrl-C, too, the lines that were read are delivered.

@@ -39,7 +39,7 @@ final class ReaderWatch implements EpollIoHandle {
             IoRegistration registration =
                     loop.register(this).syncUninterruptibly().getNow();
             // Epoll refuses a regular file. The task's future keeps that error, which needs no handling.
-            var unused = loop.submit(() -> registration.submit(EpollIoOps.EPOLLERR));
+            var _ = loop.submit(() -> registration.submit(EpollIoOps.EPOLLERR));
         }
     }
 

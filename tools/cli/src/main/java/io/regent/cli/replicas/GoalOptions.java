@@ -91,7 +91,7 @@ final class GoalOptions {
         if (replicationFactor != null) {
             CommandFailure.requireWithin("--replication-factor", replicationFactor, 1, Short.MAX_VALUE);
         }
-        var unused = selection();
+        var _ = selection();
     }
 
     SortedSet<Integer> drain() {

@@ -36,6 +36,6 @@ final class PatternDoubts {
                 doubts.add(start + "matches no topic.");
             }
         }
-        return doubts;
+        return List.copyOf(doubts);
     }
 }

@@ -137,7 +137,7 @@ final class TopicCreateCommand implements Callable<Integer> {
         }
         TopicMetadata topic = cluster.topic(name);
         // A leader responds only when it has created its log.
-        var unused = OffsetReader.logs(cluster, List.of(topic));
+        var _ = OffsetReader.logs(cluster, List.of(topic));
         return topic;
     }
 

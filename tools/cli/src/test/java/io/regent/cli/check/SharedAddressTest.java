@@ -132,7 +132,7 @@ class SharedAddressTest {
     private String health() {
         StringWriter out = new StringWriter();
         String[] arguments = {"health", "--bootstrap-server", address(port)};
-        var unused = Main.run(arguments, new PrintWriter(out), new PrintWriter(out));
+        var _ = Main.run(arguments, new PrintWriter(out), new PrintWriter(out));
         return out.toString();
     }
 

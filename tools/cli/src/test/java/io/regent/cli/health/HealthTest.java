@@ -305,7 +305,7 @@ class HealthTest {
             String clause = "Consumer groups do not work: __consumer_offsets cannot be created";
             assertThat(regent.run("health").exitsWith(0).out()).contains("warning: " + clause);
 
-            var unused = cluster.admin().listConsumerGroupOffsets("readers");
+            var _ = cluster.admin().listConsumerGroupOffsets("readers");
 
             awaitHealth(regent, "/problems", 1);
             assertThat(regent.run("health").exitsWith(1).out())

@@ -145,7 +145,7 @@ public final class CommandCluster implements AutoCloseable {
                 "zookeeper.session.timeout.ms",
                 Long.toString(TIMEOUT.toMillis()),
                 "listeners",
-                "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, unused -> TestPorts.next()),
+                "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, _ -> TestPorts.next()),
                 "log.dirs",
                 logDirs,
                 "log.cleaner.enable",

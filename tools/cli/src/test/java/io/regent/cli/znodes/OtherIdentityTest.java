@@ -289,7 +289,7 @@ class OtherIdentityTest {
         keys.put("broker.id", Integer.toString(id));
         keys.put("zookeeper.connect", connect);
         keys.put("zookeeper.session.timeout.ms", Integer.toString(TIMEOUT_MS));
-        keys.put("listeners", "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, unused -> TestPorts.next()));
+        keys.put("listeners", "PLAINTEXT://127.0.0.1:" + ports.computeIfAbsent(id, _ -> TestPorts.next()));
         keys.put("log.dirs", directory.resolve("logs-" + id).toString());
         keys.put("log.cleaner.enable", "false");
         return keys;

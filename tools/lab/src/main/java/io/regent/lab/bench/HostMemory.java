@@ -27,7 +27,7 @@ final class HostMemory {
         List<String> jvm = RegentJvm.plainCommand(
                 List.of("-Xms" + SIZE, "-Xmx" + SIZE, "-XX:+UseSerialGC", "-XX:+AlwaysPreTouch"), "-version");
         try {
-            var unused = Processes.run(jvm, TIMEOUT);
+            var _ = Processes.run(jvm, TIMEOUT);
         } catch (Processes.TimedOutException e) {
             // The benchmark also works with memory that is only partly touched.
         } catch (IOException e) {

@@ -31,7 +31,7 @@ record TakeoverTrial(TestBed bed, Samples samples) {
         CompletableFuture<Long> gone = bed.znodeEvents().deletion(ControllerZnode.PATH);
         bed.nodes().killAll();
         bed.runningBrokers().forEach(BenchBroker::close);
-        var unused = new AwaitedEvents()
+        var _ = new AwaitedEvents()
                 .add("the end of the controller's session", gone)
                 .lastNanos(bed.settings().timeoutMs(), () -> {});
         bed.brokers().forEach(BenchBroker::start);
@@ -54,7 +54,7 @@ record TakeoverTrial(TestBed bed, Samples samples) {
     void standBy(NodeName node) {
         CompletableFuture<Long> registered = bed.znodeEvents().creation(BrokerZnode.path(node.brokerId()));
         bed.nodes().start(node);
-        var unused = bed.await(new AwaitedEvents().add("the registration of " + node.displayName(), registered));
+        var _ = bed.await(new AwaitedEvents().add("the registration of " + node.displayName(), registered));
         bed.settle();
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(bed.settings().standbyMs()));
     }

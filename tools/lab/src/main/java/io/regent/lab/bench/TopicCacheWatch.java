@@ -88,6 +88,6 @@ final class TopicCacheWatch implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        var unused = ended.whenComplete((done, failure) -> beans.close());
+        var _ = ended.whenComplete((done, failure) -> beans.close());
     }
 }

@@ -156,7 +156,7 @@ public final class Drill {
         cancelled = true;
         try {
             // A client that is still running would auto-create the topics again.
-            var unused = ended.await(CANCEL_TIMEOUT_S, TimeUnit.SECONDS);
+            var _ = ended.await(CANCEL_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

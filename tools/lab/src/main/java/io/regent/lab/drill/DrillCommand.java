@@ -176,7 +176,7 @@ public final class DrillCommand implements Callable<Integer> {
         }
         PrintWriter out = files.text();
         if (dryRun.isGiven()) {
-            var unused = commandConfig.read();
+            var _ = commandConfig.read();
             out.println("The drill is valid, and was not run. Its faults: " + plan.summary());
             return 0;
         }
@@ -211,7 +211,7 @@ public final class DrillCommand implements Callable<Integer> {
         List<String> typed = commandLine.getParseResult().originalArgs();
         List<String> arguments = new ArrayList<>(file.options());
         arguments.addAll(typed.subList(typed.indexOf(spec.name()) + 1, typed.size()));
-        var unused = commandLine.setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
+        var _ = commandLine.setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
     }
 
     /** @throws CommandFailure with each line that the parser refuses */
@@ -224,7 +224,7 @@ public final class DrillCommand implements Callable<Integer> {
                         Stream.concat(accepted.stream(), line.words().stream()).toArray(String[]::new));
                 accepted.addAll(line.words());
             } else {
-                var unused = PlannedFault.of(line.words());
+                var _ = PlannedFault.of(line.words());
             }
         });
     }

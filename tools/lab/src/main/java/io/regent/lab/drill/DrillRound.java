@@ -357,7 +357,7 @@ final class DrillRound implements Scene {
     @Override
     public List<BrokerAddress> brokers() {
         return before.live().values().stream()
-                .sorted(Comparator.comparing(BrokerAddress::id))
+                .sorted(Comparator.comparingInt(BrokerAddress::id))
                 .toList();
     }
 

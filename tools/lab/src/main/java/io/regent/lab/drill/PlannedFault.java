@@ -46,7 +46,7 @@ final class PlannedFault {
         PlannedFault line = new PlannedFault();
         CommandLine parser = new CommandLine(line).setCaseInsensitiveEnumValuesAllowed(true);
         try {
-            var unused = parser.parseArgs(
+            var _ = parser.parseArgs(
                     Stream.concat(Stream.of("--fault"), words.stream()).toArray(String[]::new));
             return line;
         } catch (ParameterException e) {

@@ -120,7 +120,7 @@ public final class GroupCrowd implements AutoCloseable {
     }
 
     private void schedule(SimulatedGroup group, SimulatedMember member, int delayMs) {
-        var unused = threads.schedule(() -> sendHeartbeat(group, member), delayMs, TimeUnit.MILLISECONDS);
+        var _ = threads.schedule(() -> sendHeartbeat(group, member), delayMs, TimeUnit.MILLISECONDS);
     }
 
     private void sendHeartbeat(SimulatedGroup group, SimulatedMember member) {

@@ -70,7 +70,7 @@ public final class NodeBeans implements AutoCloseable {
 
     /** Calls an operation without parameters. */
     public void call(ObjectName bean, String operation) {
-        var unused = read(beans -> beans.invoke(bean, operation, new Object[0], new String[0]));
+        var _ = read(beans -> beans.invoke(bean, operation, new Object[0], new String[0]));
     }
 
     /** The bytes of heap that are in use after a full collection. */

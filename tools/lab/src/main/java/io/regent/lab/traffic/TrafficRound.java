@@ -82,7 +82,7 @@ final class TrafficRound implements AutoCloseable {
             figures.put(TrafficFigure.CONSUME_CPU, cpuMsPerMillion(records, startCpuMs));
 
             long[] micros = microsOfEach(() -> {
-                var unused = producer.send(new ProducerRecord<>(topic, 0, null, VALUE));
+                var _ = producer.send(new ProducerRecord<>(topic, 0, null, VALUE));
                 consume(consumer, 1);
             });
             figures.put(TrafficFigure.MEDIAN_LATENCY, micros[micros.length / 2]);
@@ -128,7 +128,7 @@ final class TrafficRound implements AutoCloseable {
         AtomicReference<Exception> failure = new AtomicReference<>();
         long records = 0;
         for (long startNanos = System.nanoTime(); System.nanoTime() - startNanos < time.toNanos(); records++) {
-            var unused = producer.send(
+            var _ = producer.send(
                     new ProducerRecord<>(topic, VALUE), (written, error) -> failure.compareAndSet(null, error));
         }
         producer.flush();

@@ -140,7 +140,7 @@ final class TrainingTraffic {
             byte[] value = Arrays.copyOf(text, shape.recordBytes());
             for (int i = 0; i < shape.partitions() * shape.recordsPerBatch(); i++) {
                 int partition = (round + i / shape.recordsPerBatch()) % used;
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>(shape.topic(), partition, null, value), (stored, failure) -> {
                             if (failure != null) {
                                 outcome.completeExceptionally(failure);

@@ -61,7 +61,7 @@ public final class SettingsCheck {
         overrides.forEach((key, value) -> {
             ConfigKey definition = BrokerConfig.definitions().get(key);
             if (definition != null && definition.type != ConfigDef.Type.CLASS && !value.contains("${")) {
-                var unused = ConfigDef.parseType(key, value, definition.type);
+                var _ = ConfigDef.parseType(key, value, definition.type);
             }
         });
     }

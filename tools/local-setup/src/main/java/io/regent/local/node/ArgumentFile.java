@@ -34,7 +34,7 @@ final class ArgumentFile {
             String unquoted = readUntil(WHITE_SPACE + QUOTES + "#");
             if (isAt("#")) {
                 // Java drops unquoted text that touches a comment, such as a byte order mark.
-                var unused = readUntil(LINE_ENDS);
+                var _ = readUntil(LINE_ENDS);
                 return;
             }
             argument.append(unquoted);

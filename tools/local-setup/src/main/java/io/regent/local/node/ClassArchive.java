@@ -212,7 +212,7 @@ public record ClassArchive(Path file) {
         List<Path> oldestFirst;
         try (Stream<Path> files = Files.list(file.getParent())) {
             oldestFirst = files.filter(each -> each.getFileName().toString().endsWith(SUFFIX))
-                    .sorted(Comparator.comparing(each -> each.toFile().lastModified()))
+                    .sorted(Comparator.comparingLong(each -> each.toFile().lastModified()))
                     .toList();
         }
         for (Path old : oldestFirst.subList(0, Math.max(0, oldestFirst.size() - KEPT))) {

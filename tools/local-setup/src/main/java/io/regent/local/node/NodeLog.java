@@ -57,7 +57,7 @@ public final class NodeLog {
             List<String> lines = new ArrayList<>(
                     new String(bytes, StandardCharsets.UTF_8).lines().toList());
             lines.removeIf(String::isBlank);
-            return lines;
+            return List.copyOf(lines);
         } catch (IOException e) {
             return List.of("its log cannot be read: " + e.getMessage());
         }

@@ -31,7 +31,7 @@ public final class CleanUp implements AutoCloseable {
      * @throws CommandFailure when the clean-up has already run
      */
     public void before(Runnable action) {
-        var unused = get(() -> {
+        var _ = get(() -> {
             action.run();
             return this;
         });

@@ -45,7 +45,7 @@ final class Terms {
         if (isKnown(epoch) || !reading.compareAndSet(false, true)) {
             return;
         }
-        var unused = controller.active().whenComplete((found, failure) -> {
+        var _ = controller.active().whenComplete((found, failure) -> {
             // The epoch may have risen meanwhile. Then the znode may be of either term, and the next refresh reads it
             // again.
             if (failure == null && found.isPresent() && controller.epoch() == epoch) {

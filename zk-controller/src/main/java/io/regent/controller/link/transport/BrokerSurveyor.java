@@ -79,7 +79,7 @@ final class BrokerSurveyor implements BrokerConnection.Listener {
 
     @Override
     public void ready() {
-        var unused = apis().thenCompose(apis -> clusterAction()
+        var _ = apis().thenCompose(apis -> clusterAction()
                         .thenCompose(permission -> BrokerSettingsReader.all(connection, broker.id())
                                 .thenApply(settings ->
                                         new BrokerSurvey(broker, Optional.empty(), apis, permission, settings))))

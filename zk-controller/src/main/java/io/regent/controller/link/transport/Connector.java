@@ -213,7 +213,7 @@ public class Connector {
     private static ChannelFuture failLater(EventLoop loop, IOException cause) {
         var attempt = new DefaultChannelPromise(new EmbeddedChannel(), loop);
         loop.execute(() -> {
-            var unused = attempt.setFailure(cause).channel().close();
+            var _ = attempt.setFailure(cause).channel().close();
         });
         return attempt;
     }
@@ -224,7 +224,7 @@ public class Connector {
 
     /** Closes all connections of the calling event loop. */
     void closeConnectionsOfThisLoop() {
-        var unused = open.close(
+        var _ = open.close(
                 channel -> channel.isRegistered() && channel.eventLoop().inEventLoop());
     }
 

@@ -39,7 +39,7 @@ final class Dialer extends ChannelOutboundHandlerAdapter {
     @Override
     public void connect(ChannelHandlerContext ctx, SocketAddress name, SocketAddress local, ChannelPromise promise) {
         // An event loop that has stopped rejects the task, and has closed the connection.
-        var unused = lookUp.whenCompleteAsync(
+        var _ = lookUp.whenCompleteAsync(
                 (route, failure) -> {
                     if (!ctx.channel().isOpen()) {
                         promise.tryFailure(new ClosedChannelException());
@@ -77,7 +77,7 @@ final class Dialer extends ChannelOutboundHandlerAdapter {
                 promise.tryFailure(done.cause());
             }
         });
-        var unused = ctx.connect(route.address(), attempt);
+        var _ = ctx.connect(route.address(), attempt);
     }
 
     private static void report(Route route, Future<?> attempt) {

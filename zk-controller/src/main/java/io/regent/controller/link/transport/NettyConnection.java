@@ -172,7 +172,7 @@ final class NettyConnection implements BrokerConnection {
         if (version > 0) {
             HandoverTags.addSupportTo(request);
         }
-        var unused = send(Body.of(request, version)).thenAccept(received -> {
+        var _ = send(Body.of(request, version)).thenAccept(received -> {
             ApiVersionsResponse response = received.as(ApiVersionsResponse.class);
             Errors error = Errors.forCode(response.data().errorCode());
             if (error == Errors.UNSUPPORTED_VERSION && version > 0) {
@@ -188,7 +188,7 @@ final class NettyConnection implements BrokerConnection {
     }
 
     private void confirmId(int brokerId) {
-        var unused = BrokerSettingsReader.isAnotherBroker(this, brokerId).thenAccept(isAnother -> {
+        var _ = BrokerSettingsReader.isAnotherBroker(this, brokerId).thenAccept(isAnother -> {
             if (isAnother) {
                 fail("a broker with a different id is listening there");
             } else {
@@ -227,7 +227,7 @@ final class NettyConnection implements BrokerConnection {
     private void keepAlive() {
         if (isIdle()) {
             short oldest = ApiKeys.API_VERSIONS.oldestVersion();
-            var unused = send(Body.of(new ApiVersionsRequestData(), oldest));
+            var _ = send(Body.of(new ApiVersionsRequestData(), oldest));
         }
     }
 
@@ -342,7 +342,7 @@ final class NettyConnection implements BrokerConnection {
             return;
         }
         closed = true;
-        var unused = channel.close();
+        var _ = channel.close();
         IOException gone = new IOException("the connection is closed");
         while (!inFlight.isEmpty()) {
             inFlight.poll().response().completeExceptionally(gone);

@@ -102,7 +102,7 @@ public final class NettyTransport implements BrokerTransport {
 
         @Override
         public void schedule(long delayMs, Runnable task) {
-            var unused = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
         }
 
         @Override
@@ -121,6 +121,6 @@ public final class NettyTransport implements BrokerTransport {
         }
         // Netty leaves the connections of a loop open if its shutdown begins while it runs a task.
         executeOnEveryLoop(connector::closeConnectionsOfThisLoop);
-        var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

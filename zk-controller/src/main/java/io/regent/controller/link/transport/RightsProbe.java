@@ -62,7 +62,7 @@ public final class RightsProbe implements BrokerConnection.Listener {
                     .toList();
             done = done.thenCompose(before -> probeOffsets(partitions)).thenCompose(before -> probeFetch(partitions));
         }
-        var unused = done.whenComplete((all, failure) -> {
+        var _ = done.whenComplete((all, failure) -> {
             if (failure == null) {
                 result.complete(denied);
             } else {

@@ -60,7 +60,7 @@ final class SpareConnection implements BrokerConnection.Listener {
 
     private void replaceAfter(long delayMs) {
         connection = Optional.empty();
-        var unused = loop.schedule(this::open, delayMs, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(this::open, delayMs, TimeUnit.MILLISECONDS);
     }
 
     void close() {

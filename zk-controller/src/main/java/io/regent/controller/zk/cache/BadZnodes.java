@@ -74,8 +74,7 @@ public final class BadZnodes {
         SortedMap<String, List<String>> topicsByPath = new TreeMap<>();
         for (String path : reasons.keySet()) {
             Matcher ofTopic = OF_TOPIC.matcher(path);
-            List<String> topics =
-                    topicsByPath.computeIfAbsent(ofTopic.replaceFirst("$1TOPIC"), unused -> new ArrayList<>());
+            List<String> topics = topicsByPath.computeIfAbsent(ofTopic.replaceFirst("$1TOPIC"), _ -> new ArrayList<>());
             if (ofTopic.find(0)) {
                 topics.add(ofTopic.group(2));
             }

@@ -260,6 +260,7 @@ public final class TopicCache {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void pauseWatchesForBurst() {
         watchesPaused = true;
         watches.remove();
@@ -507,6 +508,7 @@ public final class TopicCache {
     }
 
     /** @param again marks the znodes as dirty again after a failure */
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private <T> void read(CompletableFuture<T> call, Consumer<T> onRead, Runnable again) {
         ZkHandle usedHandle = handle;
         inFlight++;

@@ -80,6 +80,7 @@ final class TopicWatches {
     }
 
     /** Sets the watches. To be called before reading, so that no change in between is missed. */
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     void set() {
         complete = false;
         unsupported = false;
@@ -116,6 +117,7 @@ final class TopicWatches {
                 failure -> refused(watchedHandle, failure));
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void report(ZkHandle watchedHandle, String path) {
         if (watchedHandle == handle) {
             onChange.accept(path);
@@ -135,6 +137,7 @@ final class TopicWatches {
         return handle.watch(path, AddWatchMode.PERSISTENT_RECURSIVE, watcher);
     }
 
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void refused(ZkHandle watchedHandle, ZkFailure failure) {
         if (watchedHandle != handle || failure.outcomeUnknown()) {
             return;

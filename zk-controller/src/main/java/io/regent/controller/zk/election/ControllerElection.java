@@ -308,6 +308,7 @@ public final class ControllerElection {
     }
 
     /** Resumes once the connection is back. If the session ends instead, the election is cancelled. */
+    @SuppressWarnings("ReferenceEquality") // A handle stands for one session of ZooKeeper, so its identity counts.
     private void resumeLater(ZkHandle handle, ZkFailure failure, Runnable resume) {
         boolean current = session.handle().filter(now -> now == handle).isPresent();
         if (!running || !current) {

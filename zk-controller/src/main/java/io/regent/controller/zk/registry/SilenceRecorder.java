@@ -255,7 +255,7 @@ public final class SilenceRecorder implements AutoCloseable {
             session.handle()
                     .ifPresent(handle -> days.forEach((name, day) -> {
                         byte[] data = encode(handle, withWitnesses(day));
-                        CompletableFuture<?> unused = loaded.contains(name)
+                        CompletableFuture<?> _ = loaded.contains(name)
                                 ? handle.set(name.path(), data, -1)
                                 : handle.create(name.path(), data, CreateMode.PERSISTENT);
                     }));

@@ -102,7 +102,7 @@ public final class IncidentRecorder implements AutoCloseable {
     private void scheduleCheck() {
         if (isScheduled.compareAndSet(false, true)) {
             long delayMs = INTERVAL_MS - (nowMs() - createdMs) % INTERVAL_MS;
-            var unused = thread.schedule(this::check, delayMs, TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(this::check, delayMs, TimeUnit.MILLISECONDS);
         }
     }
 

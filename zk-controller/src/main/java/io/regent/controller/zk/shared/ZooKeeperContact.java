@@ -63,8 +63,7 @@ public final class ZooKeeperContact implements ZkSession.Listener {
         beginWait();
         if (!isProbing && session.isConnected()) {
             isProbing = true;
-            var unused =
-                    session.handle().orElseThrow().sync("/").whenComplete((done, failure) -> probed(failure == null));
+            var _ = session.handle().orElseThrow().sync("/").whenComplete((done, failure) -> probed(failure == null));
         }
     }
 

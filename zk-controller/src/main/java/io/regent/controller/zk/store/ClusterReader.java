@@ -110,8 +110,7 @@ public final class ClusterReader {
         }
 
         void start() {
-            var unused =
-                    result.whenComplete((loaded, failure) -> session.thread().execute(this::stop));
+            var _ = result.whenComplete((loaded, failure) -> session.thread().execute(this::stop));
             session.addListener(this);
             session.handle().ifPresent(this::began);
             int maxInFlight = session.settings().maxInFlight();

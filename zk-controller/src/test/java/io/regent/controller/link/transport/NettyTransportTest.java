@@ -71,7 +71,7 @@ class NettyTransportTest {
                 new Connector("PLAINTEXT", HostResolver.SYSTEM));
         try (ServerSocket broker = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             broker.setSoTimeout(TIMEOUT_MS);
-            var unused = transport.survey(GivenBrokers.broker(2, 1, GivenBrokers.plaintext(broker.getLocalPort())));
+            var _ = transport.survey(GivenBrokers.broker(2, 1, GivenBrokers.plaintext(broker.getLocalPort())));
             try (Socket connection = broker.accept()) {
                 connection.setSoTimeout(TIMEOUT_MS);
                 Phaser testAndTwoLoops = new Phaser(3);

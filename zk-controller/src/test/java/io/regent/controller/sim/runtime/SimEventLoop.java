@@ -66,7 +66,7 @@ public final class SimEventLoop extends AbstractScheduledEventExecutor implement
     }
 
     private ScheduledFuture<?> scheduled(ScheduledFuture<?> task) {
-        var unused = task.addListener(done -> {
+        var _ = task.addListener(done -> {
             if (!done.isCancelled() && !done.isSuccess()) {
                 onFailure.accept(new IllegalStateException(done.cause()));
             }

@@ -173,7 +173,7 @@ public final class SimSession implements ZkSession {
         boolean began = handle != opened;
         handle = opened;
         connected = true;
-        var unused = opened.sync("/");
+        var _ = opened.sync("/");
         for (Listener listener : List.copyOf(listeners)) {
             if (began) {
                 listener.began(opened);

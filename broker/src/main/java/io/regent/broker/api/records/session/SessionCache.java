@@ -148,7 +148,7 @@ final class SessionCache {
             victims.add(victim);
             freedBytes += victim.usage().bytes();
             if (fits(candidate.usage(), victims.size(), freedBytes)) {
-                return victims;
+                return List.copyOf(victims);
             }
         }
         return List.of();

@@ -70,7 +70,7 @@ public final class Kafka4Schemas {
             case io.regent.kafka4.common.protocol.types.Schema schema -> structure(schema);
             case io.regent.kafka4.common.protocol.types.CompactArrayOf list ->
                 new CompactArrayOf(type(list.arrayElementType().orElseThrow()));
-            case io.regent.kafka4.common.protocol.types.TaggedFields unused -> TaggedFields.of();
+            case io.regent.kafka4.common.protocol.types.TaggedFields _ -> TaggedFields.of();
             default -> Objects.requireNonNull(PRIMITIVES.get(type.toString()), type::toString);
         };
     }

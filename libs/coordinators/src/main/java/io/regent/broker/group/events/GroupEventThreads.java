@@ -108,7 +108,7 @@ public final class GroupEventThreads implements GroupEvents.Processor, AutoClose
                     return Optional.empty();
                 }
                 long startMs = metrics.nowMs();
-                var unused = Uninterruptibles.awaitUninterruptibly(changed, WAIT_MS, TimeUnit.MILLISECONDS);
+                var _ = Uninterruptibles.awaitUninterruptibly(changed, WAIT_MS, TimeUnit.MILLISECONDS);
                 metrics.recordIdleSince(startMs, threads.size());
             }
             return Optional.of(busy.get(ready.remove()).remove());

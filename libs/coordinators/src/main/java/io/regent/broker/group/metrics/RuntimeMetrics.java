@@ -79,7 +79,7 @@ public final class RuntimeMetrics extends GroupCoordinatorRuntimeMetrics {
         Sensor sensor = sensor(prefix);
         sensor.add(name(prefix + "-max", description), new Max());
         sensor.add(new Percentiles(HISTOGRAM_BYTES, MAX_TIME_MS, Percentiles.BucketSizing.LINEAR, reported) {
-            /** The superclass returns the lower bound of a bucket, but all values are whole milliseconds. */
+            // The superclass returns the lower bound of a bucket, but all values are whole milliseconds.
             @Override
             public double value(MetricConfig config, long nowMs, double quantile) {
                 return Math.ceil(super.value(config, nowMs, quantile));

@@ -56,7 +56,7 @@ public final class RecordHeap {
 
     private static long ofElements(ApiMessage value) {
         return switch (value) {
-            case ConsumerGroupMetadataValue unused -> CONSUMER_GROUP_BYTES;
+            case ConsumerGroupMetadataValue _ -> CONSUMER_GROUP_BYTES;
             case ConsumerGroupMemberMetadataValue member ->
                 NAME_BYTES * (member.subscribedTopicNames().size() + classicProtocols(member));
             case ConsumerGroupRegularExpressionValue matched ->
@@ -67,7 +67,7 @@ public final class RecordHeap {
                 ofAssignment(
                         List.of(current.assignedPartitions(), current.partitionsPendingRevocation()),
                         topic -> topic.partitions());
-            case StreamsGroupMetadataValue unused -> STREAMS_GROUP_BYTES;
+            case StreamsGroupMetadataValue _ -> STREAMS_GROUP_BYTES;
             case StreamsGroupMemberMetadataValue member ->
                 NAME_BYTES * member.clientTags().size();
             case StreamsGroupTopologyValue topology ->

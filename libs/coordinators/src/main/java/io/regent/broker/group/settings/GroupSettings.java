@@ -37,7 +37,7 @@ public final class GroupSettings {
         shard = Suppliers.memoize(() -> new ShardSettings(
                 values, Assignors.of(config, classPath), () -> consumerIntervalMs, () -> streamsIntervalMs));
         if (GroupKeys.hasPlugins(config)) {
-            var unused = shard.get();
+            var _ = shard.get();
         }
     }
 

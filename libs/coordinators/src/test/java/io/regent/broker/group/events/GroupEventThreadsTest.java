@@ -54,7 +54,7 @@ class GroupEventThreadsTest {
                         1,
                         false,
                         () -> List.of(1, 1, 2, 2).forEach(partition -> {
-                            var unused = submit(partition, false, () -> order.add(partition));
+                            var _ = submit(partition, false, () -> order.add(partition));
                         }))
                 .get();
         submit(1, false, () -> {}).get();
@@ -67,7 +67,7 @@ class GroupEventThreadsTest {
         List<Thread> callers = IntStream.range(0, 3)
                 .mapToObj(caller -> Thread.ofPlatform()
                         .start(() -> numbersOf(caller).forEach(number -> {
-                            var unused = submit(0, number % 50 != 0, () -> seen.add(number));
+                            var _ = submit(0, number % 50 != 0, () -> seen.add(number));
                         })))
                 .toList();
         for (Thread caller : callers) {
@@ -117,7 +117,7 @@ class GroupEventThreadsTest {
     private void block(int partition, boolean onCaller) throws Exception {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         Thread.ofPlatform().start(() -> {
-            var unused = submit(partition, onCaller, () -> {
+            var _ = submit(partition, onCaller, () -> {
                 begun.complete(null);
                 unblocked.join();
             });

@@ -52,7 +52,7 @@ public final class DecompressedSize {
      * @throws InvalidRecordException if it lacks them
      */
     public static void requireDeclaredBytes(RecordBatch batch) {
-        long unused = measure(batch, false, Long.MAX_VALUE);
+        long _ = measure(batch, false, Long.MAX_VALUE);
     }
 
     /**

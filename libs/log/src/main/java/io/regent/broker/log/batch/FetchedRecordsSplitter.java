@@ -31,7 +31,7 @@ public final class FetchedRecordsSplitter {
             to += batch.sizeInBytes();
         }
         pieces.add(BatchChecks.slice(records, from, to));
-        return pieces;
+        return List.copyOf(pieces);
     }
 
     private static int limit(LogConfig config) {

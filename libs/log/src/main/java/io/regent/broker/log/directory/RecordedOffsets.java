@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class RecordedOffsets {
         recoveryPoints = read(OffsetCheckpointFile.RECOVERY_POINT);
         logStarts = read(OffsetCheckpointFile.LOG_START);
         highWatermarks = read(OffsetCheckpointFile.REPLICATION);
-        var unused = read(OffsetCheckpointFile.CLEANER);
+        var _ = read(OffsetCheckpointFile.CLEANER);
     }
 
     private Map<String, Long> read(String name) {
@@ -57,7 +58,7 @@ public final class RecordedOffsets {
             if (parsed.isPresent()) {
                 Map<String, Long> offsets = new TreeMap<>();
                 parsed.get().forEach((partition, offset) -> offsets.put(LogDirNames.of(partition), offset));
-                return offsets;
+                return Collections.unmodifiableMap(offsets);
             }
             findings.problem(file, "It cannot be parsed, or a line has a wrong checksum.");
         } catch (IOException e) {

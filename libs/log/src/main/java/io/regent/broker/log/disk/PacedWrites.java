@@ -61,7 +61,7 @@ public final class PacedWrites {
             }
         } finally {
             if (!isDrained) {
-                var unused = scheduler.scheduleOnce("paced-writes", this::runTurn, PAUSE_MS);
+                var _ = scheduler.scheduleOnce("paced-writes", this::runTurn, PAUSE_MS);
             }
         }
     }

@@ -54,7 +54,7 @@ final class CurrentLogs {
 
     /** Adds a log, replacing any previous log of the partition. */
     synchronized void put(PartitionLog log) {
-        Optional<PartitionLog> unused = remove(log.topicPartition());
+        Optional<PartitionLog> _ = remove(log.topicPartition());
         logs.put(log.topicPartition(), log);
         counts.merge(log.logDir(), 1, Integer::sum);
         byTopic.computeIfAbsent(log.topicPartition().topic(), topic -> new HashSet<>())

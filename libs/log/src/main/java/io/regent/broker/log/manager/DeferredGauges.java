@@ -79,7 +79,7 @@ public final class DeferredGauges {
     private void schedule(long delayMs) {
         if (!scheduled && !waiting.isEmpty()) {
             scheduled = true;
-            var unused = scheduler.scheduleOnce("register-gauges", this::showSome, delayMs);
+            var _ = scheduler.scheduleOnce("register-gauges", this::showSome, delayMs);
         }
     }
 

@@ -213,7 +213,7 @@ final class DirectoryScrubber implements Runnable {
         private void verify(String name, PartitionLog log) {
             long first = Math.max(log.logStartOffset(), name.equals(from.log()) ? from.offset() : 0);
             if (first < log.store().flushes().recoveryPoint()) {
-                boolean unused = scrub(
+                boolean _ = scrub(
                         log,
                         first,
                         Long.MAX_VALUE,

@@ -45,6 +45,6 @@ final class LogPlacement {
                 .min(Comparator.<LogDirectory, Boolean>comparing(
                                 dir -> !dir.path().equals(wanted))
                         .thenComparing(dir -> dir.space().last().level())
-                        .thenComparing(dir -> logsIn.applyAsInt(dir.path())));
+                        .thenComparingInt(dir -> logsIn.applyAsInt(dir.path())));
     }
 }

@@ -127,7 +127,7 @@ final class LogRecovery {
         }
         if (!damage.isEmpty() && damage.getLast().position() == segment.size()) {
             // Only the present indexes show that the file has lost its end.
-            boolean unused = segment.offsetIndexFile().createNewFile();
+            boolean _ = segment.offsetIndexFile().createNewFile();
             return;
         }
         TransactionIndexRecovery.Kept transactions = new TransactionIndexRecovery.Kept(segment);

@@ -104,7 +104,7 @@ record SegmentOverlapResolver(File dir, List<Long> notedDamage, DiskSpace space)
             long confirmedEnd = base;
             var extent = new SegmentWalk.Extent(base, Long.MAX_VALUE, (int) channel.size());
             for (SegmentWalk walk = new SegmentWalk(channel::read, extent); walk.hasNext(); ) {
-                if (walk.next() instanceof SegmentWalk.Sound(BatchHeader batch, var bytes, var unused)) {
+                if (walk.next() instanceof SegmentWalk.Sound(BatchHeader batch, var bytes, var _)) {
                     firstBatches.putIfAbsent(baseOffsets.floor(batch.lastOffset()), batch);
                     // No checksum covers an offset, so a batch behind a gap needs an index to confirm it. Kafka may
                     // have indexed a flipped offset, but such a batch would exactly fill the gap before the next

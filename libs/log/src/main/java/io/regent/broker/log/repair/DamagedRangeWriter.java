@@ -135,7 +135,7 @@ final class DamagedRangeWriter {
             try {
                 write.run();
             } finally {
-                boolean unused = file.file().setLastModified(modifiedMs);
+                boolean _ = file.file().setLastModified(modifiedMs);
             }
         }));
     }

@@ -51,7 +51,7 @@ final class ScrubbedSegment implements SegmentWalk.Source {
                 segment.offsetIndexFile(),
                 segment.timeIndexFile(),
                 segment.txnIndex().file())) {
-            boolean unused = index.exists();
+            boolean _ = index.exists();
         }
         Path path = segment.log().file().toPath();
         SegmentWalk.Source usual = segment.log().channel()::read;

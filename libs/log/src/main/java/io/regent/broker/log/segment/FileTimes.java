@@ -73,6 +73,6 @@ public record FileTimes(Time time, ExpiryClock clock) {
 
     private static void set(LogSegment segment, long timeMs) {
         // Only a file's owner may set its time. A refusal is no reason to take the disk offline.
-        boolean unused = segment.log().file().setLastModified(timeMs);
+        boolean _ = segment.log().file().setLastModified(timeMs);
     }
 }

@@ -155,7 +155,7 @@ public final class StoredLogVerifier {
 
         /** No neighbour limits the offset of a log's last batch, but other files may say where it belongs. */
         private SegmentWalk.Step unlessMoved(SegmentWalk.Step step) {
-            if (step instanceof SegmentWalk.Sound(BatchHeader batch, var bytes, var unused)
+            if (step instanceof SegmentWalk.Sound(BatchHeader batch, var bytes, var _)
                     && segment.isLast()
                     && !verifier.hasNext()) {
                 long first = verifier.nextOffset();

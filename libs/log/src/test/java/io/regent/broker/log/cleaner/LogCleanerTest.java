@@ -5,7 +5,6 @@ import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.idempotent;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -383,7 +382,7 @@ class LogCleanerTest {
 
         clean(log);
 
-        assertThat(values(log, 0)).hasSize(20).allMatch(value -> Integer.parseInt(value.substring(5)) >= 20);
+        assertThat(LogFixture.values(log, 0)).hasSize(20).allMatch(value -> Integer.parseInt(value.substring(5)) >= 20);
     }
 
     @Test
@@ -410,7 +409,7 @@ class LogCleanerTest {
         clean(log);
 
         assertThat(log.numberOfSegments()).isEqualTo(2);
-        assertThat(values(log, 0)).hasSize(6);
+        assertThat(LogFixture.values(log, 0)).hasSize(6);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.regent.broker.log.manager;
 
 import static io.regent.broker.log.LogFixture.append;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -82,7 +81,7 @@ class DamagedLogTest {
         start();
 
         PartitionLog log = manager.getOrCreate(ORDERS, Optional.of(ID), false);
-        assertThat(values(log, 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2");
         assertThat(log.latestEpoch()).hasValue(LogFixture.EPOCH);
         assertThat(log.topicId()).contains(ID);
         assertThat(manager.liveLogDirs()).hasSize(1);
@@ -93,7 +92,7 @@ class DamagedLogTest {
         Path obstacle = preventOpening();
 
         start();
-        assertThat(values(manager.getLog(BILLS).orElseThrow(), 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(manager.getLog(BILLS).orElseThrow(), 0)).containsExactly("1", "2");
         assertThat(manager.getLog(ORDERS)).isEmpty();
         assertThatThrownBy(() -> manager.getOrCreate(ORDERS, Optional.of(ID), true))
                 .isInstanceOf(KafkaStorageException.class)
@@ -102,7 +101,7 @@ class DamagedLogTest {
 
         Files.delete(obstacle);
         start();
-        assertThat(values(manager.getLog(ORDERS).orElseThrow(), 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(manager.getLog(ORDERS).orElseThrow(), 0)).containsExactly("1", "2");
     }
 
     @Test
@@ -132,6 +131,6 @@ class DamagedLogTest {
         manager.close();
 
         start();
-        assertThat(values(manager.getLog(ORDERS).orElseThrow(), 0)).containsExactly("new");
+        assertThat(LogFixture.values(manager.getLog(ORDERS).orElseThrow(), 0)).containsExactly("new");
     }
 }

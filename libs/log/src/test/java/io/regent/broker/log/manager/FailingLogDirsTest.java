@@ -1,7 +1,6 @@
 package io.regent.broker.log.manager;
 
 import static io.regent.broker.log.LogFixture.append;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -99,13 +98,13 @@ class FailingLogDirsTest {
             @Override
             void run(LogManager manager, PartitionLog log) {
                 manager.moves().prefer(NEW, log.logDir());
-                PartitionLog unused = manager.getOrCreate(NEW, Optional.empty(), true);
+                PartitionLog _ = manager.getOrCreate(NEW, Optional.empty(), true);
             }
         },
         MOVE {
             @Override
             void run(LogManager manager, PartitionLog log) {
-                Optional<FutureLog> unused = manager.moves().begin(BILLS, log.logDir());
+                Optional<FutureLog> _ = manager.moves().begin(BILLS, log.logDir());
             }
         },
         MAPPED_INDEX {
@@ -165,7 +164,7 @@ class FailingLogDirsTest {
         start();
 
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(failed.lost).containsOnlyKeys(broken.toString()));
-        assertThat(values(manager.getLog(BILLS).orElseThrow(), 0)).containsExactly("1");
+        assertThat(LogFixture.values(manager.getLog(BILLS).orElseThrow(), 0)).containsExactly("1");
         assertThat(manager.getLog(ORDERS)).isEmpty();
     }
 
@@ -198,6 +197,6 @@ class FailingLogDirsTest {
         assertThat(Thread.interrupted()).isTrue();
 
         append(log, "2");
-        assertThat(values(log, 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2");
     }
 }

@@ -6,7 +6,6 @@ import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.idempotent;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.Costs;
@@ -185,7 +184,7 @@ class LogCostTest {
         }
         PartitionLog log = logs.log(ORDERS);
         log.appendAsFollower(MemoryRecords.readableRecords(fetched.flip()), Integer.MAX_VALUE);
-        assertThat(values(log, 13_999)).containsExactly("v");
+        assertThat(LogFixture.values(log, 13_999)).containsExactly("v");
 
         // Two reads for each batch between two index entries.
         assertThat(Costs.reads(() -> log.read(13_900, 100, FetchIsolation.LOG_END, true)))

@@ -1,7 +1,6 @@
 package io.regent.broker.log.manager;
 
 import static io.regent.broker.log.LogFixture.append;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -127,7 +126,7 @@ class LogManagerTest {
 
         PartitionLog found = start("a").getLog(ORDERS).orElseThrow();
 
-        assertThat(values(found, 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(found, 0)).containsExactly("1", "2");
         assertThat(found.topicId()).contains(id);
         assertThat(temp.resolve("a/.kafka_cleanshutdown")).doesNotExist();
     }
@@ -187,7 +186,7 @@ class LogManagerTest {
 
         PartitionLog found = start("b").getLog(ORDERS).orElseThrow();
 
-        assertThat(values(found, 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(found, 0)).containsExactly("1", "2");
         assertThat(found.dir().toPath().resolve("00000000000000000000.log"))
                 .hasSize(manager.getLog(ORDERS).orElseThrow().sizeInBytes());
     }
@@ -207,7 +206,7 @@ class LogManagerTest {
 
         LogManager again = start("a");
 
-        assertThat(values(again.getLog(ORDERS).orElseThrow(), 2)).containsExactly("3");
+        assertThat(LogFixture.values(again.getLog(ORDERS).orElseThrow(), 2)).containsExactly("3");
         assertThat(again.getLog(ORDERS).orElseThrow().logStartOffset()).isEqualTo(2);
         assertThat(again.getLog(BILLS).orElseThrow().logStartOffset()).isZero();
     }
@@ -344,7 +343,7 @@ class LogManagerTest {
         PartitionLog found = start("a").getLog(ORDERS).orElseThrow();
 
         assertThat(found.config().retentionMs).isEqualTo(-1);
-        assertThat(values(found, 0)).containsExactly("1");
+        assertThat(LogFixture.values(found, 0)).containsExactly("1");
     }
 
     @Test
@@ -370,7 +369,7 @@ class LogManagerTest {
         manager.updateConfig("orders", settings("message.format.version", "0.9.0"));
         append(log, LogFixture.idempotent(7, 0, 1, LogFixture.record("k", "2")));
 
-        assertThat(values(log, 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2");
         assertThat(log.latestEpoch()).hasValue(LogFixture.EPOCH);
     }
 

@@ -1,7 +1,6 @@
 package io.regent.broker.log.manager;
 
 import static io.regent.broker.log.LogFixture.append;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -106,7 +105,7 @@ class LogMovesTest {
         start();
 
         assertThat(log().logDir()).isEqualTo(temp.resolve("b").toString());
-        assertThat(values(log(), 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(log(), 0)).containsExactly("1", "2", "3");
         assertThat(log().latestEpoch()).hasValue(LogFixture.EPOCH);
         assertThat(manager.moves().copies()).isEmpty();
         assertThat(temp.resolve("a").toFile().list()).noneMatch(name -> name.startsWith("orders"));
@@ -134,7 +133,7 @@ class LogMovesTest {
         start();
 
         assertThat(log().logDir()).isEqualTo(temp.resolve("b").toString());
-        assertThat(values(log(), 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(log(), 0)).containsExactly("1", "2", "3");
     }
 
     @ParameterizedTest
@@ -156,7 +155,7 @@ class LogMovesTest {
         batch.repair();
         copyAll();
         assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isPresent();
-        assertThat(values(log(), 0)).containsExactly("1", "2", "3", "4", "5", "6", "7");
+        assertThat(LogFixture.values(log(), 0)).containsExactly("1", "2", "3", "4", "5", "6", "7");
     }
 
     @Test
@@ -189,7 +188,7 @@ class LogMovesTest {
         assertThat(copy().log().logEndOffset()).isEqualTo(isDamaged ? 0 : 3);
 
         assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isPresent();
-        assertThat(values(log(), 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(log(), 0)).containsExactly("1", "2", "3");
     }
 
     @Test
@@ -207,9 +206,9 @@ class LogMovesTest {
         assertThat(List.of(first, second))
                 .filteredOn(Files::exists)
                 .containsExactly(copy().log().dir().toPath());
-        assertThat(values(log(), 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(log(), 0)).containsExactly("1", "2", "3");
         assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isPresent();
-        assertThat(values(log(), 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(log(), 0)).containsExactly("1", "2", "3");
     }
 
     @Test
@@ -235,7 +234,7 @@ class LogMovesTest {
 
         copyAll();
 
-        assertThat(values(copy().log(), 0)).containsExactly("1", "other", "records");
+        assertThat(LogFixture.values(copy().log(), 0)).containsExactly("1", "other", "records");
     }
 
     @Test
@@ -247,7 +246,7 @@ class LogMovesTest {
         copyAll();
 
         assertThat(copy().log().logStartOffset()).isEqualTo(100);
-        assertThat(values(copy().log(), 100)).containsExactly("100");
+        assertThat(LogFixture.values(copy().log(), 100)).containsExactly("100");
     }
 
     @Test

@@ -5,7 +5,6 @@ import static io.regent.broker.log.LogFixture.START_MS;
 import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -105,7 +104,7 @@ class OverlappingWorkTest {
         PartitionLog log = start();
         PausingSegment.firstOf(log).beforeIndex(() -> logs.manager.deleteAsync(List.of(ORDERS)));
 
-        assertThatThrownBy(() -> values(log, 0)).isInstanceOf(KafkaStorageException.class);
+        assertThatThrownBy(() -> LogFixture.values(log, 0)).isInstanceOf(KafkaStorageException.class);
 
         assertThat(logs.manager.liveLogDirs()).hasSize(2);
     }
@@ -124,7 +123,7 @@ class OverlappingWorkTest {
         PausingSegment.firstOf(log)
                 .beforeIndex(() -> assertThat(logs.manager.cleaner().cleanDue()).isTrue());
 
-        assertThat(values(log, 1)).containsExactly("new", "last");
+        assertThat(LogFixture.values(log, 1)).containsExactly("new", "last");
     }
 
     private void updateConfig(String key, String value) {
@@ -160,7 +159,7 @@ class OverlappingWorkTest {
 
         assertThat(logs.manager.liveLogDirs()).hasSize(2);
         assertThat(Path.of(log.logDir(), ".kafka_cleanshutdown")).exists();
-        assertThat(values(start(), 0)).containsExactly("1");
+        assertThat(LogFixture.values(start(), 0)).containsExactly("1");
     }
 
     @Test
@@ -171,7 +170,7 @@ class OverlappingWorkTest {
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
             for (long offset = 0; offset < 300; offset++) {
                 assertThat(append(log, "v" + offset).firstOffset()).isEqualTo(offset);
-                assertThat(values(log, offset)).containsExactly("v" + offset);
+                assertThat(LogFixture.values(log, offset)).containsExactly("v" + offset);
                 log.updateHighWatermark(offset + 1);
             }
         });
@@ -200,7 +199,7 @@ class OverlappingWorkTest {
         assertThat(logs.manager.cleaner().cleanDue()).isFalse();
 
         await().until(() -> !truncation.isAlive());
-        assertThat(values(log, 0)).containsExactly("1");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1");
         assertThat(log.dir().list()).noneMatch(name -> name.endsWith(".cleaned") || name.endsWith(".swap"));
     }
 
@@ -223,7 +222,7 @@ class OverlappingWorkTest {
 
         assertThat(former.dir()).doesNotExist();
         logs.close();
-        assertThat(values(start(), 0)).containsExactly("new");
+        assertThat(LogFixture.values(start(), 0)).containsExactly("new");
     }
 
     private PartitionLog startVerifying() {

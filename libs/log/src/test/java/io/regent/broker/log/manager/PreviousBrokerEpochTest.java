@@ -1,7 +1,6 @@
 package io.regent.broker.log.manager;
 
 import static io.regent.broker.log.LogFixture.append;
-import static io.regent.broker.log.LogFixture.values;
 import static io.regent.metadata.RegistrationTag.UNCLEAN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -216,7 +215,7 @@ class PreviousBrokerEpochTest {
         Files.writeString(temp.resolve("b/" + MARKER), content);
 
         assertThat(start()).isEqualTo(UNCLEAN);
-        assertThat(values(orders(), 2)).containsExactly("3");
+        assertThat(LogFixture.values(orders(), 2)).containsExactly("3");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.regent.broker.log.manager;
 
 import static io.regent.broker.log.LogFixture.append;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.FakeTime;
@@ -63,7 +62,7 @@ class StaleCheckpointsTest {
         logs.crash();
         logs.start();
         PartitionLog log = logs.log(ORDERS);
-        assertThat(values(log, log.logStartOffset())).containsExactly("new");
+        assertThat(LogFixture.values(log, log.logStartOffset())).containsExactly("new");
     }
 
     @Test
@@ -122,7 +121,7 @@ class StaleCheckpointsTest {
         logs.crash();
         logs.start();
 
-        assertThat(values(logs.log(ORDERS), 2)).contains("kept").doesNotContain("aborted");
+        assertThat(LogFixture.values(logs.log(ORDERS), 2)).contains("kept").doesNotContain("aborted");
     }
 
     @Test

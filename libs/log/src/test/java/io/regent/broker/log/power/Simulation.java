@@ -72,7 +72,7 @@ final class Simulation implements FileCalls.Listener, AutoCloseable {
         imagesInStep.forEach(image -> all.add(new Cut(image, within)));
         all.add(cut());
         lastCuts = all;
-        return all;
+        return List.copyOf(all);
     }
 
     Cut cut() {

@@ -348,7 +348,7 @@ final class Workload {
             if (random.nextBoolean()) {
                 take(Step.FLUSH);
             }
-            Optional<PartitionLog> unused = broker.manager.moves().finish(copy, COPY_BYTES);
+            Optional<PartitionLog> _ = broker.manager.moves().finish(copy, COPY_BYTES);
         }
     }
 

@@ -6,7 +6,6 @@ import static io.regent.broker.log.LogFixture.batch;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.idempotent;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,7 +82,7 @@ class LogRecoveryTest {
         append(log, "3");
         kill();
 
-        assertThat(values(reopen(KILLED), 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(reopen(KILLED), 0)).containsExactly("1", "2", "3");
         assertThat(append(log, "4").firstOffset()).isEqualTo(3);
     }
 
@@ -95,10 +94,10 @@ class LogRecoveryTest {
         batch("torn").buffer().get(torn);
         appendBytes(logFile(0), torn);
 
-        assertThat(values(reopen(KILLED), 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(reopen(KILLED), 0)).containsExactly("1", "2");
         assertThat(log.logEndOffset()).isEqualTo(2);
         append(log, "3");
-        assertThat(values(log, 0)).containsExactly("1", "2", "3");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2", "3");
     }
 
     @Test
@@ -113,7 +112,7 @@ class LogRecoveryTest {
             channel.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), intact + 65L);
         }
 
-        assertThat(values(reopen(KILLED), 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(reopen(KILLED), 0)).containsExactly("1", "2");
         assertThat(log.numberOfSegments()).isEqualTo(1);
         assertThat(logFile(3)).doesNotExist();
     }
@@ -145,7 +144,7 @@ class LogRecoveryTest {
         reopen(new LogLoader.Checkpoints(true, 0, 3));
 
         assertThat(LogFileUtils.offsetIndexFile(fixture.dir, 0)).exists();
-        assertThat(values(log, 1)).containsExactly("2", "3");
+        assertThat(LogFixture.values(log, 1)).containsExactly("2", "3");
         assertThat(log.fetchOffsetByTimestamp(LogFixture.START_MS).orElseThrow().offset)
                 .isZero();
     }
@@ -181,7 +180,7 @@ class LogRecoveryTest {
 
         reopen(new LogLoader.Checkpoints(true, 0, 3));
 
-        assertThat(values(log, 2)).containsExactly("3");
+        assertThat(LogFixture.values(log, 2)).containsExactly("3");
     }
 
     @Test
@@ -288,7 +287,7 @@ class LogRecoveryTest {
 
         assertThat(index).hasSize(config.maxIndexSize);
         assertThat(log.store().segments().numberOfSegments()).isOne();
-        assertThat(values(log, 0)).containsExactly("1", "2");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1", "2");
     }
 
     @Test
@@ -302,7 +301,7 @@ class LogRecoveryTest {
 
         log.truncateTo(19);
 
-        assertThat(values(log, 0)).hasSize(19);
+        assertThat(LogFixture.values(log, 0)).hasSize(19);
     }
 
     @Test
@@ -319,7 +318,7 @@ class LogRecoveryTest {
 
         assertThat(log.logEndOffset()).isOne();
         append(log, "1");
-        assertThat(values(log, 0)).containsExactly("v", "1");
+        assertThat(LogFixture.values(log, 0)).containsExactly("v", "1");
     }
 
     @Test
@@ -358,7 +357,7 @@ class LogRecoveryTest {
 
         assertThat(deleted).doesNotExist();
         assertThat(cleaned).doesNotExist();
-        assertThat(values(log, 0)).containsExactly("1");
+        assertThat(LogFixture.values(log, 0)).containsExactly("1");
     }
 
     @Test
@@ -380,7 +379,7 @@ class LogRecoveryTest {
 
         reopen(KILLED);
 
-        assertThat(values(log, 0)).containsExactly("2", "4", "5");
+        assertThat(LogFixture.values(log, 0)).containsExactly("2", "4", "5");
         assertThat(log.numberOfSegments()).isEqualTo(2);
     }
 
@@ -403,7 +402,7 @@ class LogRecoveryTest {
         assertThat(opened.topicPartition()).isEqualTo(new TopicPartition("other", 3));
         assertThat(opened.logStartOffset()).isEqualTo(5);
         assertThat(opened.endOffsetForEpoch(2).orElseThrow().offset()).isEqualTo(6);
-        assertThat(values(opened, 5)).containsExactly("five", "six");
+        assertThat(LogFixture.values(opened, 5)).containsExactly("five", "six");
     }
 
     @Test

@@ -5,7 +5,6 @@ import static io.regent.broker.log.LogFixture.START_MS;
 import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.config;
 import static io.regent.broker.log.LogFixture.record;
-import static io.regent.broker.log.LogFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.LogFixture;
@@ -66,7 +65,7 @@ class PowerCutDamageTest {
 
     private List<String> recovered(String policy, LogLoader.Checkpoints origin) {
         PartitionLog log = fixture.open(config("cleanup.policy", policy), origin);
-        List<String> values = values(log, 0);
+        List<String> values = LogFixture.values(log, 0);
         log.closeHandlers();
         return values;
     }

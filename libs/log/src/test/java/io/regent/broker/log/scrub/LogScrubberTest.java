@@ -85,7 +85,7 @@ class LogScrubberTest {
                 Path file = file(segment, suffix);
                 byte[] start = Arrays.copyOf(Files.readAllBytes(file), 32);
                 // A cut between two entries shows only against the mapping.
-                var unused = log().store().segments().get(segment).orElseThrow().offsetIndex();
+                var _ = log().store().segments().get(segment).orElseThrow().offsetIndex();
                 switch (harm) {
                     case FLIPPED -> flip(file, 7, 0);
                     case CUT -> SegmentTruncation.truncateFile(file.toFile(), 24);

@@ -103,6 +103,7 @@ class TailCacheTest {
     }
 
     /** Compares a read near the end with the file; returns whether memory had its bytes. */
+    @SuppressWarnings("ReferenceEquality") // The test looks for the very file that the slice reads.
     private static boolean checkRead(PartitionLog log, Random random) throws IOException {
         long offset = Math.max(log.logStartOffset(), log.logEndOffset() - 1 - random.nextInt(20));
         if (!(log.read(offset, 1 + random.nextInt(20_000), FetchIsolation.LOG_END, true).records

@@ -112,7 +112,7 @@ final class StateRequestParser {
             Catalog.Topic topic = catalog.topic(in.compactString());
             in.skip(UUID_BYTES);
             for (int partitions = in.length(); partitions > 0; partitions--) {
-                var unused = state(in, topic, receiver);
+                var _ = state(in, topic, receiver);
                 in.skipInts();
                 in.skipTags();
             }

@@ -127,7 +127,7 @@ public final class Application implements AutoCloseable {
             }
         }
         // An interrupted client would not wait for its own threads to end.
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         attempt(client::close);
     }
 

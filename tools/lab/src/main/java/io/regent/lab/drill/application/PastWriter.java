@@ -95,7 +95,7 @@ public record PastWriter(KafkaClients clients, Past past) {
                 for (long left = Math.ceilDiv(past.bytes(), past.partitions()); left > 0; left -= RECORD_BYTES) {
                     byte[] value = Arrays.copyOf(random, (int) Math.min(left, RECORD_BYTES));
                     for (int partition = 0; partition < partitionsOf(topic) && failure.get() == null; partition++) {
-                        var unused = producer.send(
+                        var _ = producer.send(
                                 new ProducerRecord<>(name(topic), partition, null, value),
                                 (written, error) -> failure.compareAndSet(null, error));
                     }

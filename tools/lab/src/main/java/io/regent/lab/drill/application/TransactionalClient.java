@@ -29,7 +29,7 @@ final class TransactionalClient implements Client {
             }
             producer.beginTransaction();
             // A failed send makes the commit fail.
-            var unused = producer.send(new ProducerRecord<>(
+            var _ = producer.send(new ProducerRecord<>(
                     partition.topic(), partition.partition(), null, new byte[WritingClient.RECORD_BYTES]));
             producer.commitTransaction();
             transactions.succeeded(0, System.nanoTime());

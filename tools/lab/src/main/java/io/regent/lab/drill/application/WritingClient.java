@@ -25,7 +25,7 @@ final class WritingClient implements Client {
     @Override
     public void step() {
         for (int partition = 0; partition < partitions; partition++) {
-            var unused = producer.send(
+            var _ = producer.send(
                     new ProducerRecord<>(topic, partition, null, new byte[RECORD_BYTES]), (written, error) -> {
                         if (error == null) {
                             writes.succeeded(written.partition(), System.nanoTime());

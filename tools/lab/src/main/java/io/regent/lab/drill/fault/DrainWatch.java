@@ -61,7 +61,7 @@ final class DrainWatch implements AutoCloseable {
         this.copied = new CopiedBytes(
                 assigned(),
                 Maps.transformValues(led, partition -> partition.leader().id()));
-        var unused = reader.scheduleWithFixedDelay(() -> unlessDown(this::read), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        var _ = reader.scheduleWithFixedDelay(() -> unlessDown(this::read), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
     private void read() {

@@ -43,7 +43,7 @@ record FillerTopic(KafkaClients clients, String topic) {
             // Random, so that the size holds on brokers that compress.
             ThreadLocalRandom.current().nextBytes(value);
             for (int record = 0; record < BYTES / RECORD_BYTES && failure.get() == null; record++) {
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>(topic, record % PARTITIONS, null, value),
                         (metadata, error) -> failure.compareAndSet(null, error));
             }

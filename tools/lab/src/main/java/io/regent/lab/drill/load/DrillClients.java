@@ -5,6 +5,7 @@ import static io.regent.lab.node.KafkaClients.await;
 import io.regent.admin.common.CommandFailure;
 import io.regent.lab.node.KafkaClients;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ public final class DrillClients {
                     .stream()
                     .filter(entry -> entry.value() != null)
                     .forEach(entry -> settings.put(entry.name(), entry.value()));
-            return settings;
+            return Collections.unmodifiableMap(settings);
         } catch (CommandFailure e) {
             return Map.of();
         }

@@ -46,7 +46,7 @@ public final class AllPartitions {
     private void elect() {
         // Closing waits for the response, and the next check shows the outcome.
         try (Admin admin = clients.admin(Map.of())) {
-            var unused = admin.electLeaders(ElectionType.PREFERRED, null);
+            var _ = admin.electLeaders(ElectionType.PREFERRED, null);
         }
     }
 

@@ -103,8 +103,7 @@ public final class ControllerWatch implements AutoCloseable {
 
     /** Returns when the ensemble has logged and committed a transaction, which changes no znode. */
     public void commitEmptyTransaction() {
-        var unused =
-                ZooKeeperView.call("commit a transaction", () -> view.client().multi(List.of(Op.check("/", -1))));
+        var _ = ZooKeeperView.call("commit a transaction", () -> view.client().multi(List.of(Op.check("/", -1))));
     }
 
     /** Replaces the listener; null for none. */

@@ -94,7 +94,7 @@ final class ProxyRoute implements AutoCloseable {
             addFiller();
             ServerSocket socket = listening;
             if (socket != null && !socket.isClosed()) {
-                var unused = Uninterruptibles.tryAcquireUninterruptibly(held, Duration.ofSeconds(HOLD_TIMEOUT_S));
+                var _ = Uninterruptibles.tryAcquireUninterruptibly(held, Duration.ofSeconds(HOLD_TIMEOUT_S));
             }
             // The system drops requests for new connections while the accept queue is full.
             for (int filler = 0; filler < FILLERS; filler++) {
@@ -109,7 +109,7 @@ final class ProxyRoute implements AutoCloseable {
         SocketChannel channel = SocketChannel.open();
         fillers.add(channel);
         channel.configureBlocking(false);
-        var unused = channel.connect(address);
+        var _ = channel.connect(address);
     }
 
     synchronized void restore() {

@@ -79,7 +79,7 @@ final class BrokerLoad implements Load {
 
     /** Writes values of this size in all, as fast as possible. */
     void write(long bytes) {
-        var unused = driver.run(Waiting.FOR_TOPICS, Driver.UNPACED, Math.ceilDiv(bytes, writes.payloadBytes()));
+        var _ = driver.run(Waiting.FOR_TOPICS, Driver.UNPACED, Math.ceilDiv(bytes, writes.payloadBytes()));
     }
 
     private void connectFollowers() {

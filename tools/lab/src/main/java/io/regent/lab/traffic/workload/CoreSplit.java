@@ -100,6 +100,6 @@ final class CoreSplit implements AutoCloseable {
     /** Gives all cores back. The next cluster inherits those of this process. */
     @Override
     public void close() {
-        var unused = assign(cores, cores);
+        var _ = assign(cores, cores);
     }
 }

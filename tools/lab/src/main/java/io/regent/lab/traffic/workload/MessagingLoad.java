@@ -175,7 +175,7 @@ final class MessagingLoad implements Load {
         }
         // The producer has copied the value when it returns.
         ByteBuffer.wrap(value).putLong(dueNanos);
-        var unused = producer.send(
+        var _ = producer.send(
                 new ProducerRecord<>(topic.name(), partition, Ints.toByteArray(sent++), value), this::answered);
     }
 

@@ -54,7 +54,7 @@ final class ProduceFrame {
 
         // Kafka's parser returns views of the frame, and so finds the batches in any version.
         ByteBuffer body = frame.duplicate().position(Integer.BYTES);
-        var unused = RequestHeader.parse(body);
+        var _ = RequestHeader.parse(body);
         for (var partition : new ProduceRequestData(new ByteBufferAccessor(body), version)
                 .topicData()
                 .find(topic)

@@ -27,7 +27,7 @@ class ProduceCallerTest {
                         .add(new ProduceResponseData.PartitionProduceResponse().setErrorCode(error.code())));
         ProduceResponseData response = new ProduceResponseData();
         response.responses().add(topic);
-        var unused = caller.request(42);
+        var _ = caller.request(42);
         caller.read(
                 RequestUtils.serialize(
                         new ResponseHeaderData().setCorrelationId(correlationId), (short) 1, response, VERSION),

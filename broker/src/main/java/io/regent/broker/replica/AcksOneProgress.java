@@ -12,8 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * <ol>
  *   <li>A write is acknowledged when every member of the ISR has it. Unlike the high watermark, that {@link #end} waits
  *       neither for {@code min.insync.replicas} nor for a flush. A follower must have reached it to join the ISR.
- *   <li>After {@link #limitMs}, the leader asks the controller to remove the members that lack the write. The removal
- *       proves that this broker still leads, and keeps those members from being elected. Time alone never acknowledges.
+ *   <li>After {@link ReplicaSettings#acksOneWaitMs}, the leader asks the controller to remove the members that lack the
+ *       write. The removal proves that this broker still leads, and keeps those members from being elected. Time alone
+ *       never acknowledges. Once a follower was removed in one partition, its silence counts as waiting time in the
+ *       others, so that a producer pauses once, and not once for each partition.
  *   <li>If that leaves the leader alone, it commits nothing until a follower is back, or the write is a session timeout
  *       old. So a write with {@code acks=all} gets a single copy no sooner than in Kafka.
  *   <li>If no controller responds for a session timeout, the members that still fetch are enough, so that a dead
@@ -63,15 +65,11 @@ final class AcksOneProgress {
     }
 
     /**
-     * Returns for how long a write waits for a follower, by rule 2.
-     *
-     * @param isStarting whether the follower seems healthy, but has yet to fetch in this leader epoch. After a
-     *     failover, it first has to change its role in all partitions
+     * Returns the limit of rule 2 for a follower that seems healthy, but has yet to fetch in this leader epoch. After a
+     * failover, it first has to change its role in all partitions.
      */
-    long limitMs(boolean isStarting, int partitions) {
-        return isStarting
-                ? Math.max(waitMs, Math.min(waitMs + partitions * START_MS_PER_PARTITION, sessionMs))
-                : waitMs;
+    long startLimitMs(int partitions) {
+        return Math.max(waitMs, Math.min(waitMs + partitions * START_MS_PER_PARTITION, sessionMs));
     }
 
     /** Whether a write has waited for so long that rules 2 and 4 have had their time. */
@@ -88,9 +86,13 @@ final class AcksOneProgress {
         noControllerFromMs = Long.MAX_VALUE;
     }
 
-    /** Begins the wait of rule 3, and returns its length in milliseconds. */
-    long lastFollowerLeaves(long nowMs) {
-        long remainingMs = Math.max(0, sessionMs - waitMs);
+    /**
+     * Begins the wait of rule 3, and returns its length in milliseconds.
+     *
+     * @param silentMs the time since the follower's last fetch, for which its session has been running out already
+     */
+    long lastFollowerLeaves(long silentMs, long nowMs) {
+        long remainingMs = Math.max(0, sessionMs - Math.max(waitMs, silentMs));
         awaitsSecondCopyUntilMs = nowMs + remainingMs;
         return remainingMs;
     }

@@ -11,11 +11,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What all partitions of a broker share. Immutable; any thread may use it. A class that needs only a few of these parts
- * takes them as parameters instead.
+ * What all partitions of a broker share. Any thread may use it. A class that needs only a few of these parts takes them
+ * as parameters instead.
  *
  * @param time for lag times, pauses and timeouts
  * @param brokerEpoch this broker's present epoch, the czxid of its registration
+ * @param stoppedFollowers the brokers that this one has removed from an ISR, and that have not fetched since
  */
 public record PartitionContext(
         ReplicaSettings settings,
@@ -28,6 +29,7 @@ public record PartitionContext(
         Fence fence,
         Takeover takeover,
         Supplier<UnreliablePeers> unreliablePeers,
+        Set<Integer> stoppedFollowers,
         CommitFlushes flushes,
         DelayedOperations operations,
         ReplicaMetrics metrics,

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 1 leads, and its writes with acks=1 wait for the followers 2 and 3. The tests take the steps of the timer. */
 class AcksOneTest {
@@ -151,9 +153,46 @@ class AcksOneTest {
     void thatTimeGrowsWithThePartitionsUpToASession() {
         AcksOneProgress progress = new AcksOneProgress(TestBroker.settings(1, 500));
 
-        assertThat(progress.limitMs(false, 4_000)).isEqualTo(ACKS_ONE_WAIT_MS);
-        assertThat(progress.limitMs(true, 4_000)).isEqualTo(ACKS_ONE_WAIT_MS + 12_000);
-        assertThat(progress.limitMs(true, 1_000_000)).isEqualTo(SESSION_MS);
+        assertThat(progress.startLimitMs(4_000)).isEqualTo(ACKS_ONE_WAIT_MS + 12_000);
+        assertThat(progress.startLimitMs(1_000_000)).isEqualTo(SESSION_MS);
+    }
+
+    @Test
+    void aFollowerThatWasRemovedElsewhereAndIsSilentLeavesWithoutAnotherPause() {
+        lead(1, 2);
+        broker.time.sleep(SESSION_MS);
+        broker.context.stoppedFollowers().add(2);
+
+        var written = produce(broker, 1, "a");
+        broker.controller.agree();
+
+        assertSucceeded(written);
+        broker.finishFlushes();
+        assertThat(highWatermark()).as("after a session of silence").isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void neitherSilenceNorARemovalElsewhereAloneShortensTheWait(boolean isSilent) {
+        lead(1, 2);
+        if (isSilent) {
+            broker.time.sleep(SESSION_MS);
+        } else {
+            broker.context.stoppedFollowers().add(2);
+        }
+
+        assertThat(produce(broker, 1, "a")).isNotDone();
+        assertThat(broker.controller.waiting()).isZero();
+    }
+
+    @Test
+    void aRemovedFollowerCountsAsStoppedUntilItsNextFetch() {
+        removeLastFollower();
+        assertThat(broker.context.stoppedFollowers()).containsExactly(2);
+
+        follow(broker, 2, 0);
+
+        assertThat(broker.context.stoppedFollowers()).isEmpty();
     }
 
     private void removeLastFollower() {

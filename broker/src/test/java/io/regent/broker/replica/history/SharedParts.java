@@ -24,6 +24,7 @@ import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.status.UnreliablePeers;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.metrics.Metrics;
@@ -73,6 +74,7 @@ final class SharedParts implements AutoCloseable {
                 (partition, leaderEpoch, isr) -> true,
                 (partition, leaderEpoch, isr, minIsr) -> false,
                 () -> UnreliablePeers.NONE,
+                ConcurrentHashMap.newKeySet(),
                 new CommitFlushes(),
                 operations,
                 metrics,

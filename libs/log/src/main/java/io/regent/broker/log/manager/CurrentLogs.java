@@ -40,6 +40,10 @@ final class CurrentLogs {
         return List.copyOf(logs.values());
     }
 
+    int count() {
+        return logs.size();
+    }
+
     synchronized List<String> topics() {
         return List.copyOf(byTopic.keySet());
     }

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +36,7 @@ class LogSliceTest {
     }
 
     @Test
-    void onlyRecentAppendsAreSentWithoutLoadingThem() throws IOException {
+    void onlyRecentAppendsAreSentWithoutVerifyingThem() throws IOException {
         fixture.time.sleep(RecentAppends.RECENT_MS);
         LogFixture.append(log, "c");
         LogSlice old = readFrom(0);
@@ -45,10 +44,10 @@ class LogSliceTest {
         // From now on, an access to the file shows as an exception.
         log.store().active().log().channel().close();
 
-        recent.load();
-        assertThatThrownBy(old::load).isInstanceOf(KafkaStorageException.class);
+        assertThat(recent.verified()).isSameAs(recent);
+        assertThat(old.verified().sizeInBytes()).isZero();
         fixture.time.sleep(RecentAppends.RECENT_MS);
-        assertThatThrownBy(recent::load).isInstanceOf(KafkaStorageException.class);
+        assertThat(recent.verified().sizeInBytes()).isZero();
     }
 
     @Test

@@ -77,11 +77,11 @@ class ReadErrorsTest {
     }
 
     @Test
-    void aPageThatFailsWhileASliceIsLoadedLeavesTheDirectoryOnline() {
+    void aPageThatFailsWhileASliceIsVerifiedLeavesTheDirectoryOnline() {
         LogSlice slice = read(0);
         disk.fail(slice.sizeInBytes() - 1, slice.sizeInBytes());
 
-        assertThatThrownBy(slice::load).hasMessageContaining(FailingReads.ERROR);
+        assertThat(slice.verified().sizeInBytes()).isLessThan(slice.sizeInBytes());
 
         assertThat(isOffline()).isFalse();
         assertThat(onlyRange().offsets()).isEqualTo("18-19");

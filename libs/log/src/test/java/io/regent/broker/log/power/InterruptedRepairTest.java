@@ -105,7 +105,7 @@ class InterruptedRepairTest implements FileCalls.Listener {
             if (work == Work.DISCARD) {
                 own.discard(range);
             } else {
-                RangeRepair.attempt(own.log(), range, other);
+                RangeRepair.attempt(own.log(), range, other, () -> {});
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.log.DamagedRecordsException;
-import io.regent.broker.log.LogDamage;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.RepairableLog;
 import io.regent.broker.log.recovery.LogLoader;
-import io.regent.broker.log.scrub.LogScrubber;
 import io.regent.broker.log.segment.DamagedRange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -269,14 +267,13 @@ class MissingRangesTest {
     }
 
     @Test
-    void aLookupByTimeSkipsARangeThatNoReplicaHasServedFor30Seconds() throws IOException {
+    void aLookupByTimeWaitsAtAMissingRangeUntilItIsGivenUp() throws IOException {
         addSegments(pair(0, 5, 10), pair(2, 5, 10));
         DamagedRange range = remove(0).getFirst();
-        own.log().damage().setServedElsewhere(range, false);
-        own.fixture.time.sleep(29_000);
+        own.fixture.time.sleep(3_600_000);
         assertThatThrownBy(() -> own.log().fetchOffsetByTimestamp(0)).isInstanceOf(DamagedRecordsException.class);
 
-        own.fixture.time.sleep(1_000);
+        giveUp(range);
 
         assertThat(own.log().fetchOffsetByTimestamp(0).orElseThrow().offset).isEqualTo(2);
     }
@@ -289,52 +286,16 @@ class MissingRangesTest {
             List<Long> fetched = new ArrayList<>();
             DamagedRange range = remove(0).getFirst();
 
-            RangeRepair.attempt(own.log(), range, (offset, maxBytes) -> {
+            RangeRepair.Source source = (offset, maxBytes) -> {
                 fetched.add(offset);
                 return other.fetch(offset, maxBytes);
-            });
+            };
+
+            RangeRepair.attempt(own.log(), range, source, () -> {});
 
             assertThat(fetched).hasSizeGreaterThan(2).doesNotHaveDuplicates();
             assertThat(own.fileOf(0)).hasSameBinaryContentAs(other.fileOf(0));
             assertThat(own.log().dir().list()).noneMatch(name -> name.contains(".log.new"));
         }
-    }
-
-    @Test
-    void theKeptSegmentsOfAnEmptiedLogOpenAsThatLogWithItsGapAlsoAfterACrash(@TempDir Path dir) throws IOException {
-        addSegments(pair(0, 5, 10), pair(2, 5, 10));
-        own.add(pair(4, 5, 10));
-        remove(0);
-
-        PreviousCopy.keep(own.log());
-        own.log().truncateFullyAndStartAt(0);
-        own.fixture.scheduler.advance(3_600_000);
-        own.restart();
-
-        assertThat(own.log().logEndOffset()).isZero();
-        Files.move(own.log().dir().toPath().resolve(PreviousCopy.NAME), dir.resolve("orders-0"));
-        PartitionLog kept = new LogFixture(dir).open(LogFixture.config(), new LogLoader.Checkpoints(false, 0, 0));
-        assertThat(LogFixture.values(kept, 2)).hasSize(4);
-        assertThat(kept.damage().ranges()).extracting(DamagedRange::offsets).containsExactly("0-1");
-        kept.closeHandlers();
-    }
-
-    @Test
-    void aFollowerWaitsForOneScanOfTheLeadersWholeLogButNotForLong() {
-        addSegments(pair(0, 5, 10), pair(2, 5, 10));
-        LogDamage damage = own.log().damage();
-        assertThat(damage.copyCheck().isPending()).isTrue();
-        assertThat(damage.takeScanRequest()).contains(new LogDamage.ScanRequest(0, Long.MAX_VALUE));
-        LogScrubber.run(own.log(), 2, Long.MAX_VALUE, bytes -> {});
-        assertThat(damage.copyCheck().isPending()).isTrue();
-
-        LogScrubber.run(own.log(), 0, Long.MAX_VALUE, bytes -> {});
-        assertThat(damage.copyCheck().isPending()).isFalse();
-        assertThat(damage.takeScanRequest()).isEmpty();
-
-        own.fixture.time.sleep(60_000);
-        assertThat(damage.copyCheck().isPending()).isTrue();
-        own.fixture.time.sleep(30_000);
-        assertThat(damage.copyCheck().isPending()).isFalse();
     }
 }

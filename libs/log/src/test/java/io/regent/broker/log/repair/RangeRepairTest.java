@@ -57,7 +57,7 @@ class RangeRepairTest {
         Files.setLastModifiedTime(file, modified);
         own.log().damage().takeScanRequest();
 
-        assertThat(RangeRepair.attempt(own.log(), range, other)).isTrue();
+        assertThat(RangeRepair.attempt(own.log(), range, other, () -> {})).isTrue();
 
         assertThat(Files.mismatch(file, other.fileOf(range.segment()))).isEqualTo(-1);
         assertThat(Files.getLastModifiedTime(file)).isEqualTo(modified);
@@ -69,7 +69,7 @@ class RangeRepairTest {
     private void assertRefused(RangeRepair.Source source, String reason) throws IOException {
         DamagedRange range = Iterables.getOnlyElement(own.findDamage());
         byte[] before = Files.readAllBytes(own.fileOf(0));
-        assertThatThrownBy(() -> RangeRepair.attempt(own.log(), range, source)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> RangeRepair.attempt(own.log(), range, source, () -> {})).hasMessageContaining(reason);
         assertThat(own.fileOf(0)).hasBinaryContent(before);
         assertThat(own.log().damage().ranges()).containsExactly(range);
     }
@@ -117,7 +117,7 @@ class RangeRepairTest {
         for (RepairableLog each : List.of(own, other)) {
             each.log().maybeIncrementLogStartOffset(7, LogStartOffsetIncrementReason.ClientRecordDeletion);
         }
-        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other);
+        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other, () -> {});
         assertThat(own.findDamage()).isEmpty();
         assertThat(LogFixture.values(own.log(), 7)).hasSize(17);
     }
@@ -192,7 +192,7 @@ class RangeRepairTest {
         fillBoth(10);
         own.flip(6, EPOCH_BYTE);
         other.flip(6, EPOCH_BYTE);
-        assertThat(RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other))
+        assertThat(RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other, () -> {}))
                 .isFalse();
         assertThat(own.findDamage()).isEmpty();
         assertThat(own.fileOf(0)).hasSameBinaryContentAs(other.fileOf(0));

@@ -61,7 +61,6 @@ class TailCacheTest {
                 own.producerConfig(),
                 own.refusals(),
                 cache,
-                own.repeatedReads(),
                 own.pacedWrites(),
                 own.topicIdWrites(),
                 own.producerBudget(),

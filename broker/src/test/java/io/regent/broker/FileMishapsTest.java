@@ -9,10 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.regent.broker.MishapTopic.Directories;
 import io.regent.broker.MishapTopic.Kind;
 import io.regent.broker.MishapTopic.Mishap;
-import io.regent.broker.log.files.DamageNotes;
 import io.regent.broker.log.manager.LogManager;
-import io.regent.broker.log.repair.PreviousCopy;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,6 +74,7 @@ class FileMishapsTest {
                 row("compacted-oldest", COMPACTED, on -> on.remove(2, 0)),
                 row("compacted-scattered", COMPACTED, on -> on.remove(2, 1, 3)),
                 row("compacted-emptied", COMPACTED, on -> on.empty(2, 0)),
+                row("compacted-leader-damaged", COMPACTED, on -> on.remove(2, 0).flipBit(1, 3)),
                 row("transactional-middle", TRANSACTIONAL, on -> on.remove(2, 2)));
         write(rows);
         brokers.get(2).shutdown();
@@ -87,11 +85,6 @@ class FileMishapsTest {
         brokers.get(1).shutdown();
 
         assertRemainingRecords(rows, 2);
-        for (MishapTopic row : rows) {
-            await(row.name())
-                    .atMost(TIMEOUT)
-                    .until(() -> Files.notExists(dirOf(row, 2).resolve(PreviousCopy.NAME)));
-        }
     }
 
     @Test
@@ -146,27 +139,8 @@ class FileMishapsTest {
                 rows.stream().filter(row -> row.replicas().contains(2)).toList(), 2);
     }
 
-    @Test
-    void aCompactedFollowerKeepsItsLogIfTheLeaderIsDamagedWithoutKnowing() throws Exception {
-        MishapTopic row = row("unnoticed", COMPACTED, on -> on.remove(2, 0).flipBit(1, 3));
-        write(List.of(row));
-        brokers.get(2).shutdown();
-        apply(List.of(row));
-        start(2);
-
-        await().atMost(TIMEOUT)
-                .until(() -> Files.exists(dirOf(row, 1).resolve("repaired-bytes-3-3")) && isSound(row, 1));
-
-        assertRemainingRecords(List.of(row), 1);
-        assertThat(dirOf(row, 2).resolve(DamageNotes.NAME)).exists();
-    }
-
     private void start(int id) {
         brokers.put(id, cluster.start(id, SETTINGS));
-    }
-
-    private Path dirOf(MishapTopic row, int broker) {
-        return new Directories(cluster, row.name()).of(broker);
     }
 
     private void write(List<MishapTopic> rows) throws Exception {

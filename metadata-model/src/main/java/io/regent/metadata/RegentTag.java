@@ -63,10 +63,7 @@ public enum RegentTag {
     /** The controller suspects these brokers, so Kafka would still have them in its ISRs. */
     SUSPECTED_BROKERS(20_600, "LeaderAndIsr", Direction.REQUEST),
 
-    /** The follower lacks records below this offset, and would copy a sound log again. */
-    LACKING_BELOW(20_305, "ListOffsets", Direction.REQUEST),
-    /** The leader knows of no damage in its log, which ends at this offset. */
-    SOUND_BELOW(20_306, "ListOffsets", Direction.RESPONSE),
+    // The numbers 20,305 and 20,306 of ListOffsets are retired. Never reuse them, because Regent 1.3.0 sends them.
 
     /** The sender's cleaner waits for the records below this offset. */
     WANTED_BELOW(20_000, "OffsetForLeaderEpoch", Direction.REQUEST),

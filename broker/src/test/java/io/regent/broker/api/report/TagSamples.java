@@ -192,8 +192,6 @@ final class TagSamples {
                 offset("STORED_BELOW", EpochEndOffset::new, OffsetTags.STORED),
                 offset("REMOVED_BELOW", PartitionData::new, OffsetTags.REMOVED_BELOW),
                 offset("MISSING_BELOW", PartitionData::new, OffsetTags.MISSING_BELOW),
-                offset("LACKING_BELOW", ListOffsetsPartition::new, OffsetTags.LACKING_BELOW),
-                offset("SOUND_BELOW", ListOffsetsPartitionResponse::new, OffsetTags.SOUND_BELOW),
                 condition("FOLLOWER_SHORT", FetchPartition::new, ConditionTags.SHORT),
                 condition("FOLLOWER_NEEDED", PartitionData::new, ConditionTags.NEEDED),
                 condition("FOLLOWER_DAMAGED", FetchPartition::new, ConditionTags.DAMAGED),

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Who waits at a damaged range, and who skips it. Broker 1 leads alone, and has just found its first record missing.
+ * Readers wait at a damaged range. Broker 1 leads alone, and has just found its first record missing.
  */
 class FetchAtDamageTest {
     private static final DamagedRange MISSING =
@@ -64,39 +64,16 @@ class FetchAtDamageTest {
     }
 
     @Test
-    void aClientSkipsTheRange30SecondsAfterItWasFound() {
-        broker.time.sleep(29_000);
+    void nobodySkipsAMissingRangeAndOnlyItsReadersWait() {
+        broker.time.sleep(3_600_000);
+
+        assertThat(TestRecords.fetch(broker, CONSUMER, 0, Wanted.at(1)).join().records.records()).hasSize(1);
         assertThat(errorFor(CONSUMER)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-
-        broker.time.sleep(1_000);
-
-        assertThat(fetch(CONSUMER, 0).join().records.records()).singleElement().matches(next -> next.offset() == 1);
-        assertThat(log.damage().ranges()).containsExactly(MISSING);
-    }
-
-    @Test
-    void followersRepairsAndCoordinatorsNeverSkipIt() {
-        log.damage().setServedElsewhere(MISSING, false);
-        broker.time.sleep(90_000);
-
         assertThat(errorFor(2)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
         assertThat(errorFor(FetchRequest.DEBUGGING_CONSUMER_ID)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
         try (SequentialLogReader load = new SequentialLogReader(() -> log, 1_000)) {
             assertThatThrownBy(load::next).isInstanceOf(DamagedRecordsException.class);
         }
-    }
-
-    @Test
-    void aClientWaitsWhileAnotherReplicaServesTheRangeOrAMemberOfTheIsrMay() {
-        broker.time.sleep(90_000);
-        broker.lead(2, 1, 2);
-        assertThat(errorFor(CONSUMER)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-        log.damage().setServedElsewhere(MISSING, true);
-        assertThat(errorFor(CONSUMER)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
-
-        log.damage().setServedElsewhere(MISSING, false);
-
-        assertThat(errorFor(CONSUMER)).isEqualTo(Errors.NONE);
     }
 
     @Test

@@ -215,42 +215,6 @@ class RepairJobTest {
         assertThat(LogFixture.values(own.log(), 0)).hasSize(24);
     }
 
-    @Test
-    void clientsWaitOnlyForAReplicaThatServesAllOfTheRange() throws IOException {
-        DamagedRange range = loseFrom(0);
-        own.pass(30_000);
-
-        outsideIsr = List.of(whole(sound));
-        run(1, List.of());
-        assertThat(own.log().damage().isSkippable(range, true)).isFalse();
-
-        outsideIsr = List.of(whole(NOT_READY));
-        run(RepairJob.LASTING_ROUNDS - 1, List.of());
-        assertThat(own.log().damage().isSkippable(range, true)).isFalse();
-        run(RepairJob.LASTING_ROUNDS, List.of());
-        assertThat(own.log().damage().isSkippable(range, false)).isTrue();
-
-        for (OtherReplica partial : List.of(whole(missing(18, 20)), new FakeReplica(sound, 2, 24))) {
-            own.log().damage().setServedElsewhere(range, true);
-            outsideIsr = List.of(partial);
-            run(1, List.of());
-            assertThat(own.log().damage().isSkippable(range, false)).isTrue();
-        }
-    }
-
-    @Test
-    void clientsWaitForAMemberOfTheIsrThatDeniesThisBrokerTheTopic() throws IOException {
-        DamagedRange range = loseFrom(0);
-        own.pass(30_000);
-
-        run(RepairJob.LASTING_ROUNDS + 1, List.of(), DENYING);
-
-        assertThat(own.log().damage().isSkippable(range, false)).isFalse();
-        assertThat(own.log().damage().isSkippable(range, true))
-                .as("without another member")
-                .isTrue();
-    }
-
     @ParameterizedTest
     @CsvSource({"6, 20, true", "6, 6, false", "0, 20, false"})
     void aCompactedRangeStaysIfItMayHaveDeletedEarlierRecords(long cutAt, long removedThere, boolean stays)
@@ -287,10 +251,9 @@ class RepairJobTest {
         }
     }
 
-    private DamagedRange loseFrom(long offset) throws IOException {
+    private void loseFrom(long offset) throws IOException {
         own.cut(offset, 0);
         own.restart();
-        return own.findDamage().getFirst();
     }
 
     private static MemoryRecords marker(long offset) {

@@ -1,5 +1,6 @@
 package io.regent.broker.group;
 
+import io.regent.broker.standby.LogReplay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -202,7 +203,7 @@ class LocalGroupCoordinatorTest {
     }
 
     @Test
-    void aDamagedOffsetIsSkippedAndReturnsWithItsRepair() throws Exception {
+    void aGroupWaitsForTheRepairOfItsLastCommit() throws Exception {
         lead(1);
         JoinGroupResponseData member = member();
         commit(member, 42);
@@ -214,14 +215,14 @@ class LocalGroupCoordinatorTest {
         coordinator = newCoordinator();
         lead(2);
 
-        await().atMost(SOON).until(() -> {
-            loadTime.sleep(5_000);
-            return fetch().errorCode() == Errors.NONE.code();
-        });
-        assertThat(committedOffset()).isEqualTo(42);
+        await().atMost(SOON).until(() -> !log.damage().isSound());
+        loadTime.sleep(3_600_000);
+        await().during(Duration.ofMillis(2 * LogReplay.CHECK_MS))
+                .until(() -> fetch().errorCode() == Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
 
         batch.repair();
-        await().atMost(SOON).until(() -> committedOffset() == 16_706);
+        awaitLoaded();
+        assertThat(committedOffset()).isEqualTo(16_706);
         assertThat(beat(member)).isEqualTo(Errors.NONE);
     }
 

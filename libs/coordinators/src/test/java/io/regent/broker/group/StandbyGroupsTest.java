@@ -1,5 +1,7 @@
 package io.regent.broker.group;
 
+import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.repair.RangeDiscard;
 import static io.regent.broker.group.SteppedGroups.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -141,7 +143,7 @@ class StandbyGroupsTest {
 
         GroupRecordLoader loader = loader(replica.standby);
         assertThat(loader.load()).isEmpty();
-        replica.time.sleep(4_999);
+        replica.time.sleep(3_600_000);
         assertThat(loader.load()).isEmpty();
         batch.repair();
 
@@ -174,7 +176,7 @@ class StandbyGroupsTest {
     }
 
     @Test
-    void transactionsKeepTheirOutcomesIfTheirMarkersAreSkipped() throws IOException {
+    void aDiscardEndsTheWaitAlthoughATransactionIsOpenAndKeepsAllOutcomes() throws IOException {
         PARTITIONS.forEach(each -> replica.appendInTransaction(each, commit("a", each, 7)));
         replica.end(0, ControlRecordType.COMMIT);
         replica.appendInTransaction(0, commit("b", 0, 8));
@@ -187,11 +189,14 @@ class StandbyGroupsTest {
 
         GroupRecordLoader loader = loader(replica.standby);
         assertThat(loader.load()).isEmpty();
-        replica.time.sleep(5_000);
-        assertThat(loader.load()).hasValue(7);
+        replica.log().updateHighWatermark(replica.log().logEndOffset());
+        replica.log().verify(4, Integer.MAX_VALUE);
+        List<DamagedRange> ranges = replica.log().damage().ranges();
+
+        RangeDiscard.run(replica.log(), ranges.getFirst(), ranges, RangeDiscard.Decider.OPERATOR);
+
+        assertThat(loader.load()).isPresent();
         groups.partition().loaded();
-        // These offsets are old enough to expire, but the damage may hide newer ones.
-        groups.cleanUp();
 
         assertThat(groups.offsets("a")).isEqualTo(Map.of(0, 7L));
         assertThat(groups.offsets("b")).isEqualTo(Map.of(1, 8L));

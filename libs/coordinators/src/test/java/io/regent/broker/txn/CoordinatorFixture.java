@@ -124,11 +124,6 @@ final class CoordinatorFixture implements StateLog, PartitionLeaders {
         turn();
     }
 
-    void repaired() {
-        coordinator.repaired(0);
-        turn();
-    }
-
     void finishLoad() {
         loads.remove().complete(new Loaded(Map.copyOf(stored), endOffset));
         turn();

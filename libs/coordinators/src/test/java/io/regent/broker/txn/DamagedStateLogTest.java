@@ -1,5 +1,11 @@
 package io.regent.broker.txn;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.regent.broker.log.segment.DamagedRange;
+import io.regent.broker.log.repair.RangeDiscard;
+import io.regent.broker.log.PartitionLog;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.FailingReads;
@@ -24,40 +30,39 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedStateLogTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    @Test
-    void aWaitingLoadDelaysNoOtherAndAsksForAReloadAfterALateRepair(@TempDir Path dir) throws Exception {
-        CompletableFuture<Integer> repaired = new CompletableFuture<>();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLoadWaitsForTheRepairOrTheDiscardAndDelaysNoOther(boolean isDiscarded, @TempDir Path dir) throws Exception {
         try (var damaged = new StandbyFixture(dir.resolve("a"), Topic.TRANSACTION_STATE_TOPIC_NAME, Long.MAX_VALUE);
                 var sound = new StandbyFixture(dir.resolve("b"), Topic.TRANSACTION_STATE_TOPIC_NAME, 0);
                 var loader = new StateLoader(
-                        id -> Optional.of((id.partition() == 0 ? damaged : sound).log()),
-                        damaged.standby,
-                        4_096,
-                        repaired::complete)) {
+                        id -> Optional.of((id.partition() == 0 ? damaged : sound).log()), damaged.standby, 4_096)) {
             var state = TransactionMetadata.initialized(
                     new ProducerIdAndEpoch(1, (short) 0), ProducerIdAndEpoch.NONE, 1_000, 0);
             List.of("a", "b", "c").forEach(id -> damaged.append(StateRecords.record(id, Optional.of(state), 0)));
-            SpoiledBatch batch = new SpoiledBatch(damaged.log(), 1).with(SpoiledBatch.Flaw.VALUE);
+            PartitionLog log = damaged.log();
+            log.updateHighWatermark(3);
+            SpoiledBatch batch = new SpoiledBatch(log, 1).with(SpoiledBatch.Flaw.VALUE);
 
             var waiting = loader.load(0);
             assertThat(loader.load(1)).succeedsWithin(SOON);
-            assertThat(waiting).isNotDone();
+            damaged.time.sleep(3_600_000);
+            await().during(Duration.ofMillis(2 * LogReplay.CHECK_MS)).until(() -> !waiting.isDone());
 
-            damaged.time.sleep(5_000);
-            assertThat(waiting)
-                    .succeedsWithin(SOON)
-                    .isEqualTo(new StateLoader.Loaded(Map.of("a", state, "c", state), 3, true));
-            assertThat(loader.load(1)).succeedsWithin(SOON);
-            assertThat(repaired).isNotDone();
+            if (isDiscarded) {
+                List<DamagedRange> ranges = log.damage().ranges();
+                RangeDiscard.run(log, ranges.getFirst(), ranges, RangeDiscard.Decider.OPERATOR);
+            } else {
+                batch.repair();
+            }
 
-            batch.repair();
-            assertThat(repaired).succeedsWithin(SOON).isEqualTo(0);
-            assertThat(loader.load(0).get().ids()).containsOnlyKeys("a", "b", "c");
+            var ids = isDiscarded ? Map.of("a", state, "c", state) : Map.of("a", state, "b", state, "c", state);
+            assertThat(waiting).succeedsWithin(SOON).isEqualTo(new StateLoader.Loaded(ids, 3));
         }
     }
 
     @Test
-    void aLoadNeverSkipsWhatTheDiskCouldNotRead(@TempDir Path dir) throws Exception {
+    void aLoadWaitsForWhatTheDiskCouldNotRead(@TempDir Path dir) throws Exception {
         try (var fixture = new StandbyFixture(dir, Topic.TRANSACTION_STATE_TOPIC_NAME, 0)) {
             var state = TransactionMetadata.initialized(
                     new ProducerIdAndEpoch(1, (short) 0), ProducerIdAndEpoch.NONE, 1_000, 0);
@@ -66,7 +71,7 @@ class DamagedStateLogTest {
             LogReplay replay = fixture.standby.replayOf(fixture::log, 4_096);
             List<Long> replayed = new ArrayList<>();
             Callable<Boolean> proceed =
-                    () -> replay.proceed(() -> true, batch -> replayed.add(batch.baseOffset()), () -> {});
+                    () -> replay.proceed(() -> true, batch -> replayed.add(batch.baseOffset()));
             assertThat(proceed.call()).isFalse();
             fixture.time.sleep(40_000);
             assertThat(proceed.call()).isFalse();
@@ -78,55 +83,5 @@ class DamagedStateLogTest {
             assertThat(proceed.call()).isTrue();
             assertThat(replayed).containsExactly(0L, 1L, 2L);
         }
-    }
-
-    @Test
-    void aLoadReadsARangeAgainBeforeItSkipsIt(@TempDir Path dir) throws Exception {
-        try (var fixture = new StandbyFixture(dir, Topic.TRANSACTION_STATE_TOPIC_NAME, 0)) {
-            List.of("a", "b", "c").forEach(id -> fixture.append(StateRecords.record(id, Optional.empty(), 0)));
-            SpoiledBatch batch = new SpoiledBatch(fixture.log(), 1);
-            byte[] sound = batch.fileBytes();
-            batch.with(SpoiledBatch.Flaw.VALUE);
-            LogReplay replay = fixture.standby.replayOf(fixture::log, 4_096);
-            assertThat(replay.proceed(() -> true, any -> {}, () -> {})).isFalse();
-
-            Files.write(
-                    fixture.log()
-                            .store()
-                            .segments()
-                            .firstSegment()
-                            .orElseThrow()
-                            .log()
-                            .file()
-                            .toPath(),
-                    sound);
-            fixture.time.sleep(5_000);
-
-            assertThat(replay.proceed(() -> true, any -> {}, () -> {})).isFalse();
-            assertThat(replay.proceed(() -> true, any -> {}, () -> {})).isTrue();
-            assertThat(replay.hasSkipped()).isFalse();
-        }
-    }
-
-    @Test
-    void noIdExpiresBetweenASkipAndTheReload() {
-        CoordinatorFixture coordinator = new CoordinatorFixture();
-        coordinator.stored.put(
-                "a",
-                TransactionMetadata.initialized(
-                        new ProducerIdAndEpoch(1, (short) 0), ProducerIdAndEpoch.NONE, 1_000, 0));
-        coordinator.elect(1);
-        coordinator.loads.remove().complete(new StateLoader.Loaded(coordinator.stored, 0, true));
-        coordinator.replicate();
-        coordinator.pass(CoordinatorFixture.ABORT_INTERVAL_MS);
-        assertThat(coordinator.batches).isEmpty();
-
-        coordinator.repaired();
-        coordinator.finishLoad();
-        coordinator.pass(CoordinatorFixture.ABORT_INTERVAL_MS);
-        assertThat(coordinator.batches).containsExactly(List.of("a"));
-
-        coordinator.repaired();
-        assertThat(coordinator.loads).isEmpty();
     }
 }

@@ -341,6 +341,22 @@ class RequestRightsTest {
     }
 
     @Test
+    void clusterActionLetsARepairReadButNoConsumer() throws Exception {
+        for (ApiKeys key : List.of(ApiKeys.FETCH, ApiKeys.LIST_OFFSETS)) {
+            int version = key == ApiKeys.FETCH ? 12 : 7;
+            AbstractRequest repair = existing.with("replica_id", -2).of(key, version);
+            grant();
+            assertThat(errorsOf(repair)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
+
+            grant(onCluster(CLUSTER_ACTION));
+
+            assertThat(errorsOf(repair)).doesNotContain(Errors.TOPIC_AUTHORIZATION_FAILED);
+            assertThat(errorsOf(existing.with("replica_id", -1).of(key, version)))
+                    .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
+        }
+    }
+
+    @Test
     void aReplicaIdIsDeniedToAConsumer() throws Exception {
         grant(onTopics(READ));
 

@@ -83,7 +83,12 @@ class PromisedTagsTest {
     @Test
     void retiredNumbersAreNotReused() {
         assertThat(Stream.of(RegentTag.values()).map(tag -> tag.request() + " " + tag.number()))
-                .doesNotContain("ApiVersions 20001", "ApiVersions 20002", "ApiVersions 20003", "ListOffsets 20305", "ListOffsets 20306");
+                .doesNotContain(
+                        "ApiVersions 20001",
+                        "ApiVersions 20002",
+                        "ApiVersions 20003",
+                        "ListOffsets 20305",
+                        "ListOffsets 20306");
     }
 
     @Test

@@ -22,9 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Readers wait at a damaged range. Broker 1 leads alone, and has just found its first record missing.
- */
+/** Readers wait at a damaged range. Broker 1 leads alone, and has just found its first record missing. */
 class FetchAtDamageTest {
     private static final DamagedRange MISSING =
             new DamagedRange(DamagedRange.Kind.RECORDS, 0, 0, 0, 0, 1, "is missing");
@@ -67,7 +65,11 @@ class FetchAtDamageTest {
     void nobodySkipsAMissingRangeAndOnlyItsReadersWait() {
         broker.time.sleep(3_600_000);
 
-        assertThat(TestRecords.fetch(broker, CONSUMER, 0, Wanted.at(1)).join().records.records()).hasSize(1);
+        assertThat(TestRecords.fetch(broker, CONSUMER, 0, Wanted.at(1))
+                        .join()
+                        .records
+                        .records())
+                .hasSize(1);
         assertThat(errorFor(CONSUMER)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
         assertThat(errorFor(2)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
         assertThat(errorFor(FetchRequest.DEBUGGING_CONSUMER_ID)).isEqualTo(Errors.KAFKA_STORAGE_ERROR);

@@ -12,6 +12,7 @@ import io.regent.broker.log.repair.RangeRepair;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.replica.OffsetTags;
 import io.regent.broker.replica.control.TestBroker;
+import io.regent.common.HealthFinding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,6 +57,7 @@ class RepairJobTest {
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
 
     private List<OtherReplica> outsideIsr = List.of();
+    private Optional<String> finding = Optional.empty();
 
     private record FakeReplica(RangeRepair.Source source, long logStartOffset, long logEndOffset)
             implements OtherReplica {
@@ -102,6 +104,7 @@ class RepairJobTest {
                 new FetchResponse(new FetchResponseData().setResponses(List.of(topic))), offset);
     }
 
+    /** Runs a new job, and keeps what it then tells the operator. */
     private void run(int rounds, List<DamagedRange> givenUp, RangeRepair.Source... sources) {
         List<OtherReplica> all = Stream.concat(Stream.of(sources).map(RepairJobTest::whole), outsideIsr.stream())
                 .toList();
@@ -116,6 +119,53 @@ class RepairJobTest {
         for (int i = 0; i < rounds; i++) {
             job.runRound(all::get);
         }
+        finding = job.finding(9).map(HealthFinding::sentence);
+    }
+
+    @Test
+    void aLastingFailureNamesItsRemedyAndAPassingOneNothing() throws IOException {
+        String command = "regent config set --broker 9 regent.log.discard.ranges=orders-0:2-3,orders-0:6-7 --execute";
+        own.flip(2, 40);
+        own.flip(6, 40);
+        run(RepairJob.LASTING_ROUNDS - 1, List.of(), NOT_READY);
+        assertThat(finding).isEmpty();
+
+        assertThat(lastingFinding(DAMAGED, NOT_READY))
+                .contains("waits for the brokers [1]")
+                .endsWith(command);
+        assertThat(lastingFinding(DAMAGED)).contains("no replica can supply").endsWith(command);
+        assertThat(lastingFinding()).contains("no replica can supply").endsWith(command);
+        assertThat(lastingFinding(NOT_READY, DENYING)).endsWith("grant the brokers' principal READ on the topic");
+        assertThat(lastingFinding(DAMAGED, (offset, maxBytes) -> RepairableLog.pair(offset, 5, 9)))
+                .contains("broker 1", "Copy the replica again");
+
+        run(RepairJob.LASTING_ROUNDS, List.of(), sound);
+        assertThat(finding).isEmpty();
+    }
+
+    @Test
+    void aMissingRangeThatAnAbsentReplicaMayHaveIsDiscardedOnlyByTheOperator() throws IOException {
+        loseFrom(0);
+        outsideIsr = List.of(whole(NOT_READY));
+        own.pass(3_600_000);
+        assertThat(lastingFinding(missing(0, 20))).contains("waits for the brokers [1]", "ranges=orders-0:0-19 ");
+
+        run(1, own.findDamage(), missing(0, 20));
+
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(4);
+    }
+
+    @Test
+    void aFullDiskIsNoReasonToDiscard() throws IOException {
+        loseFrom(0);
+        own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});
+
+        assertThat(lastingFinding(sound)).contains("keeps trying").doesNotContain("discard");
+    }
+
+    private String lastingFinding(RangeRepair.Source... sources) {
+        run(RepairJob.LASTING_ROUNDS, List.of(), sources);
+        return finding.orElseThrow();
     }
 
     @Test
@@ -223,9 +273,10 @@ class RepairJobTest {
         own.log().updateConfig(new LogConfig(Map.of("cleanup.policy", "compact")));
         outsideIsr = List.of(new CompactedReplica(sound, removedThere));
 
-        run(1, List.of());
+        run(RepairJob.LASTING_ROUNDS, List.of());
 
         assertThat(own.log().damage().isSound()).isEqualTo(!stays);
+        assertThat(finding.orElse("").contains("Copy the replica again")).isEqualTo(stays);
     }
 
     /** A replica whose cleaner has removed all records below offset 20. */

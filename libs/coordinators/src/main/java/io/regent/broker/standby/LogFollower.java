@@ -46,7 +46,7 @@ final class LogFollower {
      *
      * @return whether there may be more
      * @throws IOException if the values must not be used any more
-     * @throws io.regent.broker.log.DamagedRecordsException at damage, which a standby never skips
+     * @throws io.regent.broker.log.DamagedRecordsException at damage
      */
     boolean read(FetchIsolation upTo) throws IOException {
         long endOffset = upTo == FetchIsolation.LOG_END ? log.logEndOffset() : log.highWatermark();

@@ -1,6 +1,5 @@
 package io.regent.broker.group;
 
-import io.regent.broker.standby.LogReplay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import io.regent.broker.log.FakeClocks;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpoiledBatch;
+import io.regent.broker.standby.LogReplay;
 import io.regent.broker.standby.StandbyLogs;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.regent.broker.group;
 
-import io.regent.broker.log.segment.DamagedRange;
-import io.regent.broker.log.repair.RangeDiscard;
 import static io.regent.broker.group.SteppedGroups.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +8,8 @@ import io.regent.broker.group.records.GroupRecords;
 import io.regent.broker.group.records.OffsetTopicIds;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.SpoiledBatch;
+import io.regent.broker.log.repair.RangeDiscard;
+import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.standby.StandbyFixture;
 import io.regent.broker.standby.StandbyLogs;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;

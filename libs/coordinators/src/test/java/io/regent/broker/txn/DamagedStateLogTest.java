@@ -1,19 +1,16 @@
 package io.regent.broker.txn;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.regent.broker.log.segment.DamagedRange;
-import io.regent.broker.log.repair.RangeDiscard;
-import io.regent.broker.log.PartitionLog;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.regent.broker.log.FailingReads;
+import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpoiledBatch;
+import io.regent.broker.log.repair.RangeDiscard;
 import io.regent.broker.log.repair.RangeRecheck;
+import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.standby.LogReplay;
 import io.regent.broker.standby.StandbyFixture;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,11 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DamagedStateLogTest {
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -68,10 +66,9 @@ class DamagedStateLogTest {
                     new ProducerIdAndEpoch(1, (short) 0), ProducerIdAndEpoch.NONE, 1_000, 0);
             List.of("a", "b", "c").forEach(id -> fixture.append(StateRecords.record(id, Optional.of(state), 0)));
             FailingReads disk = FailingReads.in(fixture.log(), 0).failAll();
-            LogReplay replay = fixture.standby.replayOf(fixture::log, 4_096);
+            LogReplay replay = new LogReplay(fixture::log, 4_096);
             List<Long> replayed = new ArrayList<>();
-            Callable<Boolean> proceed =
-                    () -> replay.proceed(() -> true, batch -> replayed.add(batch.baseOffset()));
+            Callable<Boolean> proceed = () -> replay.proceed(() -> true, batch -> replayed.add(batch.baseOffset()));
             assertThat(proceed.call()).isFalse();
             fixture.time.sleep(40_000);
             assertThat(proceed.call()).isFalse();

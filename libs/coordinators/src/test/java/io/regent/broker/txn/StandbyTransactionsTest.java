@@ -24,8 +24,7 @@ class StandbyTransactionsTest {
         Random random = new Random(seed);
         try (var replica = new StandbyFixture(dir, Topic.TRANSACTION_STATE_TOPIC_NAME, Long.MAX_VALUE);
                 var none = new StandbyLogs(partition -> Optional.empty(), 0, replica.time);
-                var fromMemory = new StateLoader(
-                        partition -> Optional.of(replica.log()), replica.standby, 4_096);
+                var fromMemory = new StateLoader(partition -> Optional.of(replica.log()), replica.standby, 4_096);
                 var fromLog = new StateLoader(partition -> Optional.of(replica.log()), none, 4_096)) {
             int ready = 0;
             for (int step = 1; step <= 600; step++) {

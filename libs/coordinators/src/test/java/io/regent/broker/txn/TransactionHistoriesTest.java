@@ -127,8 +127,8 @@ class TransactionHistoriesTest {
 
     private void checkLoad(String way, RandomReplica replica, StandbyLogs standby) throws Exception {
         long end = replica.endOffset();
-        try (var loader = new StateLoader(
-                id -> Optional.of(replica.logWhileCleaning()), standby, replica.drawBytes())) {
+        try (var loader =
+                new StateLoader(id -> Optional.of(replica.logWhileCleaning()), standby, replica.drawBytes())) {
             assertThat(loader.load(0).get()).as(way).isEqualTo(new StateLoader.Loaded(history.committed(end), end));
         }
     }

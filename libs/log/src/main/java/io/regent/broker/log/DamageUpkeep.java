@@ -45,6 +45,12 @@ final class DamageUpkeep {
         environment.damageListeners().forEach(listener -> listener.accept(store.topicPartition()));
     }
 
+    /** Runs at once, and returns whether the stored notes doubt the transaction indexes from this offset on. */
+    synchronized boolean storesDoubtFrom(long offset) {
+        run();
+        return stored.doubtfulTransactions().orElse(Long.MAX_VALUE) <= offset;
+    }
+
     private void adaptLog() throws IOException {
         DamageNotes notes;
         synchronized (store.lock()) {

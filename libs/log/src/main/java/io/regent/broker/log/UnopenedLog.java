@@ -117,6 +117,7 @@ public final class UnopenedLog {
         PartitionLog log = new PartitionLog(environment, store, epochs, state, loaded, storedTopicId);
         log.tombstones().load(listing);
         log.outdatedBytes().load(listing);
+        log.previousCopy().load(listing);
         if (storedEpochs.isEmpty() && loaded.recoveryPoint() > log.logStartOffset()) {
             log.restoreEpochs();
         }

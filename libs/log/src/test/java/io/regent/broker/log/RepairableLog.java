@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.MemoryRecords;
@@ -148,6 +149,11 @@ public final class RepairableLog implements RangeRepair.Source, AutoCloseable {
         return read.sizeInBytes() == 0
                 ? MemoryRecords.EMPTY
                 : MemoryRecords.readableRecords(TestSegment.bytesInFile(read));
+    }
+
+    @Override
+    public OptionalLong removedBelow(long offset) {
+        return OptionalLong.of(log.tombstones().removedBelow());
     }
 
     @Override

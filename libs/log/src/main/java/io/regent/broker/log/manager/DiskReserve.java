@@ -85,6 +85,7 @@ public final class DiskReserve {
     public void check() {
         directories.live().forEach(dir -> directories.onDisk(dir, "writing postponed checkpoints", dir.space()::check));
         manager.allLogs().forEach(log -> log.outdatedBytes().forgetRemoved());
+        manager.allLogs().forEach(log -> log.previousCopy().check());
         if (directories.live().stream().anyMatch(dir -> dir.space().last().isNearReserve())) {
             manager.deleteOldSegments();
             directories.live().stream()
@@ -129,7 +130,8 @@ public final class DiskReserve {
     public List<HealthFinding> findings(String broker) {
         List<HealthFinding> findings = new ArrayList<>(manager.cleaner().warnings(broker));
         manager.allLogs().stream()
-                .flatMap(log -> log.outdatedBytes().warning(broker).stream())
+                .flatMap(log -> Stream.concat(
+                        log.previousCopy().warning(broker).stream(), log.outdatedBytes().warning(broker).stream()))
                 .limit(MAX_OUTDATED_LOGS)
                 .forEach(findings::add);
         for (LogDirectory dir : directories.live()) {

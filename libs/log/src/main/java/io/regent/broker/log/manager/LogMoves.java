@@ -1,6 +1,7 @@
 package io.regent.broker.log.manager;
 
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.PreviousCopy;
 import io.regent.broker.log.directory.LogDirectories;
 import io.regent.broker.log.directory.LogDirectory;
 import io.regent.broker.log.disk.FileShortage;
@@ -73,7 +74,7 @@ public final class LogMoves {
      * @return the copy to be filled; empty when the log is already there
      * @throws LogDirNotFoundException when the directory is none of log.dirs
      * @throws KafkaStorageException when the destination is offline, or another directory that may already hold a copy
-     *     is offline
+     *     is offline, or the log has a {@link PreviousCopy}
      * @throws ReplicaNotAvailableException when there is no such log
      * @throws org.apache.kafka.common.errors.InvalidTopicException when the topic's name is too long for a copy's
      *     directory name
@@ -94,6 +95,10 @@ public final class LogMoves {
             if (directories.live().size() < manager.settings().logDirs().size()) {
                 throw new KafkaStorageException(
                         "A future replica of " + topicPartition + " may be in an offline log directory");
+            }
+            if (current.previousCopy().check()) {
+                throw new KafkaStorageException(
+                        "A move of " + topicPartition + " would delete its subdirectory " + PreviousCopy.NAME);
             }
             housekeeping.forgetDeparted(topicPartition, logDir);
             return Optional.of(futures.create(current, destination, current.config()));
@@ -170,6 +175,11 @@ public final class LogMoves {
         synchronized (lock) {
             if (!manager.getLog(topicPartition).equals(former)
                     || !futures.find(topicPartition).equals(Optional.of(copy))) {
+                return Optional.empty();
+            }
+            if (former.get().previousCopy().check()) {
+                LOG.warn("A move of {} would delete its subdirectory {}", topicPartition, PreviousCopy.NAME);
+                drop(topicPartition);
                 return Optional.empty();
             }
             copy.inherit(former.get());

@@ -61,12 +61,6 @@ public final class SequentialLogReader implements AutoCloseable {
         return read;
     }
 
-    /** Continues at this offset. */
-    public void skipTo(long offset) {
-        begun = true;
-        nextOffset = offset;
-    }
-
     /** The offset after the last batch that was read. */
     public long nextOffset() {
         return nextOffset;

@@ -101,9 +101,23 @@ final class DamagedRangeWriter {
         if (!log.space().last().isNearReserve()) {
             KeptBytes.REPAIRED.keep(file, range);
         }
+        // The length goes first. After a crash, a file that ended with one of the new batches could pass for whole.
         if (file.channel().size() < endPosition) {
-            // The length goes first. After a crash, a file that ended with one of the new batches could pass for whole.
             change(() -> overwrite(endPosition - 1, ByteBuffer.allocate(1)));
+            flush();
+        }
+    }
+
+    /** Removes what lies behind the refilled end of a segment. It must precede the writes. */
+    void shortenTo(int endPosition) throws IOException {
+        if (file.channel().size() > endPosition) {
+            change(() -> {
+                // Only the segment's own truncation tells it its new size.
+                if (file.sizeInBytes() > endPosition) {
+                    file.truncateTo(endPosition);
+                }
+                file.channel().truncate(endPosition);
+            });
             flush();
         }
     }

@@ -6,11 +6,24 @@ import java.io.IOException;
 public final class UnrepairableException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private boolean isUnfit;
+
     public UnrepairableException(String reason) {
         super(reason);
     }
 
     public UnrepairableException(String reason, Throwable cause) {
         super(reason, cause);
+    }
+
+    static UnrepairableException unfit(String reason) {
+        var refusal = new UnrepairableException(reason);
+        refusal.isUnfit = true;
+        return refusal;
+    }
+
+    /** Whether the replica can be read, but its batches do not fit into the range's place. */
+    public boolean isUnfit() {
+        return isUnfit;
     }
 }

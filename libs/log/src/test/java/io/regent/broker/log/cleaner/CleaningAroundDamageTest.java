@@ -12,7 +12,6 @@ import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SpoiledBatch;
 import io.regent.broker.log.SpoiledBatch.Flaw;
 import io.regent.broker.log.manager.ManagedLogs;
-import io.regent.broker.log.reader.SequentialLogReader;
 import io.regent.broker.log.segment.DamagedRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +32,7 @@ import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
+import org.apache.kafka.storage.internals.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 import org.junit.jupiter.api.AfterEach;
@@ -310,19 +310,22 @@ class CleaningAroundDamageTest {
 
     private List<String> readable() throws IOException {
         List<String> found = new ArrayList<>();
-        try (SequentialLogReader scan = new SequentialLogReader(() -> log, 1)) {
-            while (scan.nextOffset() < log.logEndOffset()) {
-                try {
-                    RecordBatch batch = scan.next().firstBatch();
-                    batch.forEach(each -> found.add(
-                            batch.isControlBatch()
-                                    ? ControlRecordType.parse(each.key()).name()
-                                    : Utils.utf8(each.key()) + "="
-                                            + (each.hasValue() ? Utils.utf8(each.value()) : "")));
-                } catch (DamagedRecordsException e) {
-                    found.add("damage " + e.range().offsets());
-                    scan.skipTo(e.range().endOffset());
-                }
+        for (long offset = log.logStartOffset(); offset < log.logEndOffset(); ) {
+            try {
+                log.verify(offset, 1);
+                RecordBatch batch = log.read(offset, 1, FetchIsolation.LOG_END, true)
+                        .records
+                        .batches()
+                        .iterator()
+                        .next();
+                batch.forEach(each -> found.add(
+                        batch.isControlBatch()
+                                ? ControlRecordType.parse(each.key()).name()
+                                : Utils.utf8(each.key()) + "=" + (each.hasValue() ? Utils.utf8(each.value()) : "")));
+                offset = batch.nextOffset();
+            } catch (DamagedRecordsException e) {
+                found.add("damage " + e.range().offsets());
+                offset = e.range().endOffset();
             }
         }
         found.remove("filler=1");

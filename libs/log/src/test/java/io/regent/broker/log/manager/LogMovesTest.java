@@ -9,6 +9,7 @@ import io.regent.broker.log.FakeScheduler;
 import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.PreviousCopy;
 import io.regent.broker.log.SpoiledBatch;
 import io.regent.broker.log.segment.DamagedRange;
 import java.io.File;
@@ -81,6 +82,30 @@ class LogMovesTest {
         log().updateHighWatermark(3);
         manager.moves().begin(ORDERS, temp.resolve("b").toString());
         copyAll();
+    }
+
+    @Test
+    void aPreviousCopyIsReportedAndKeepsItsLogFromMovingUntilAnOperatorRemovesIt() throws IOException {
+        copied();
+        assertThat(manager.reserve().findings("broker 1")).isEmpty();
+        Path kept = Files.createDirectory(log().dir().toPath().resolve(PreviousCopy.NAME));
+        stop();
+        start();
+        String destination = temp.resolve("b").toString();
+
+        copyAll();
+        assertThat(manager.moves().finish(copy(), CHUNK_BYTES)).isEmpty();
+        assertThatThrownBy(() -> manager.moves().begin(ORDERS, destination)).hasMessageContaining(PreviousCopy.NAME);
+        log().truncateFullyAndStartAt(5);
+        scheduler.advance(3_600_000);
+        assertThat(manager.reserve().findings("broker 1"))
+                .singleElement()
+                .matches(finding -> finding.code().equals("previous-copy"));
+
+        Files.delete(kept);
+        manager.reserve().check();
+        assertThat(manager.reserve().findings("broker 1")).isEmpty();
+        assertThat(manager.moves().begin(ORDERS, destination)).isPresent();
     }
 
     private void copyAll() {

@@ -36,6 +36,8 @@ class InterruptedRepairTest implements FileCalls.Listener {
     enum Work {
         OVERWRITE,
         EXTEND,
+        /** The source is more compacted, and lacks the last batch. */
+        REFILL,
         DISCARD
     }
 
@@ -64,12 +66,18 @@ class InterruptedRepairTest implements FileCalls.Listener {
     @EnumSource
     void aPowerCutMakesNothingWorse(Work work) throws IOException {
         Path root = temp.resolve("own");
-        try (RepairableLog own =
-                        new RepairableLog(root, "index.interval.bytes", "100000", "segment.index.bytes", "1024");
+        try (RepairableLog own = new RepairableLog(
+                        root,
+                        "index.interval.bytes",
+                        "100000",
+                        "segment.index.bytes",
+                        "1024",
+                        "cleanup.policy",
+                        work == Work.REFILL ? "compact" : "delete");
                 RepairableLog other = new RepairableLog(temp.resolve("other"))) {
             own.fill(InterruptedRepairTest::pair);
-            other.fill(InterruptedRepairTest::pair);
-            if (work == Work.EXTEND) {
+            other.fill(offset -> work == Work.REFILL && offset % 10 == 8 ? MemoryRecords.EMPTY : pair(offset));
+            if (work == Work.EXTEND || work == Work.REFILL) {
                 own.cut(6, 100);
             } else {
                 own.flip(6, 100);
@@ -82,7 +90,7 @@ class InterruptedRepairTest implements FileCalls.Listener {
             int interrupted = images.size();
             cut();
             List<String> expected = LogFixture.values(own.log(), 0);
-            assertThat(expected).hasSize(work == Work.DISCARD ? 20 : 24);
+            assertThat(expected).hasSize(work == Work.DISCARD || work == Work.REFILL ? 20 : 24);
 
             for (int i = 0; i < images.size(); i++) {
                 images.get(i).writeTo(root);

@@ -173,17 +173,40 @@ class RangeDiscardTest {
         assertOutcomes();
     }
 
-    @Test
-    void anOpenTransactionMustEndFirst() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTransactionThatIsOpenAcrossADiscardEndsLaterWithItsOwnOutcome(boolean commits) throws IOException {
         write(1);
+        write(2);
         write(1);
+        end(2, true);
+        committed.remove(1L);
         own.flip(1, CHECKED_BYTE);
-        DamagedRange range = own.findDamage().getFirst();
-        own.fixture.time.sleep(3_600_000);
-        assertThatThrownBy(() -> own.discard(range)).hasMessageContaining("open transaction");
-        end(1, false);
-        own.discard(range);
+
+        own.discard(own.findDamage().getFirst());
+
+        assertThat(own.log().lastStableOffset()).isZero();
+        end(1, commits);
         assertOutcomes();
+    }
+
+    @Test
+    void aDiscardThatMovesAnOpenTransactionLetsNobodyReadIt() throws IOException {
+        own.add(pair(0, 5, 10));
+        own.add(pair(2, 5, 1_000));
+        write(1);
+        own.flip(2, CHECKED_BYTE);
+        DamagedRange range = own.findDamage().getFirst();
+
+        own.discard(range);
+
+        // The log still has the position that the transaction had in the replaced segment.
+        assertThat(own.log()
+                        .read(0, 1 << 20, FetchIsolation.TXN_COMMITTED, true)
+                        .records
+                        .batches())
+                .extracting(RecordBatch::lastOffset)
+                .containsExactly(1L, 3L);
     }
 
     @ParameterizedTest

@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.DefaultRecordBatch;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.record.TimestampType;
@@ -69,7 +71,8 @@ class RangeRepairTest {
     private void assertRefused(RangeRepair.Source source, String reason) throws IOException {
         DamagedRange range = Iterables.getOnlyElement(own.findDamage());
         byte[] before = Files.readAllBytes(own.fileOf(0));
-        assertThatThrownBy(() -> RangeRepair.attempt(own.log(), range, source, () -> {})).hasMessageContaining(reason);
+        assertThatThrownBy(() -> RangeRepair.attempt(own.log(), range, source, () -> {}))
+                .hasMessageContaining(reason);
         assertThat(own.fileOf(0)).hasBinaryContent(before);
         assertThat(own.log().damage().ranges()).containsExactly(range);
     }
@@ -145,13 +148,91 @@ class RangeRepairTest {
     }
 
     @Test
-    void aFileIsNotExtendedIfEitherReplicaMayBeCompacted() throws IOException {
+    void aLogThatIsNotCompactedTakesNoBatchesWithGaps() throws IOException {
         fillBoth(10);
         own.cut(6, 30);
         own.restart();
         assertRefused((offset, bytes) -> pair(offset == 18 ? 20 : offset, 5, 10), "compaction");
-        own.log().updateConfig(LogFixture.config("cleanup.policy", "compact,delete"));
-        assertRefused(other, "compaction");
+    }
+
+    private RepairableLog reopenCompacted() {
+        own.close();
+        return new RepairableLog(Path.of(own.log().logDir() + "-compacted"), "cleanup.policy", "compact");
+    }
+
+    /** Fills both logs, each without one batch, and makes the own one lose its segment's end from offset 6 on. */
+    private void loseCompactedEnd(long goneHere, long goneThere) throws IOException {
+        own = reopenCompacted();
+        own.fill(offset -> offset == goneHere ? MemoryRecords.EMPTY : pair(offset, 5, 3_000));
+        other.fill(offset -> offset == goneThere ? MemoryRecords.EMPTY : pair(offset, 5, 3_000));
+        own.cut(6, 30);
+        own.restart();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, -1", "8, -1", "-1, 8", "-1, 18"})
+    void aCompactedLogIsRefilledFromAReplicaThatWasCompactedDifferently(long goneHere, long goneThere)
+            throws IOException {
+        loseCompactedEnd(goneHere, goneThere);
+        AtomicBoolean cleansAgain = new AtomicBoolean();
+
+        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other, () -> cleansAgain.set(true));
+
+        assertThat(cleansAgain).isTrue();
+        assertThat(own.log().damage().isSound()).isTrue();
+        own.restart();
+        assertThat(own.findDamage()).isEmpty();
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(goneThere < 0 ? 24 : 22);
+        for (long offset = 0; offset < 18; offset += 2) {
+            assertThat(own.fetch(offset, 1).firstBatch().baseOffset())
+                    .isEqualTo(other.fetch(offset, 1).firstBatch().baseOffset());
+        }
+    }
+
+    @Test
+    void aCompactedLogIsNotRefilledIfEitherReplicaMayHaveRemovedTombstones() throws IOException {
+        loseCompactedEnd(-1, 8);
+        assertRefused((offset, bytes) -> other.fetch(offset, bytes), "tombstones");
+        other.log().tombstones().recordRemovalBelow(7);
+        assertRefused(other, "tombstones");
+        own.log().tombstones().recordRemovalBelow(7);
+        assertRefused(other, "compaction may have changed them");
+    }
+
+    @Test
+    void aRefillThatHasFoundNoRoomOrWasInterruptedSucceedsLater() throws IOException {
+        loseCompactedEnd(-1, 18);
+        own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});
+        assertRefused(other, "no room");
+        own.log().space().reserve(0, () -> {});
+        // An attempt with a less compacted replica has extended the file, and could then write nothing.
+        try (RandomAccessFile file = new RandomAccessFile(own.fileOf(0).toFile(), "rw")) {
+            file.setLength(100_000);
+        }
+        own.restart();
+
+        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other, () -> {});
+
+        assertThat(own.fileOf(0)).hasSize(Files.size(other.fileOf(0)) + DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+        assertThat(own.findDamage()).isEmpty();
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(22);
+    }
+
+    @Test
+    void refilledTransactionsStayDoubtfulAfterACrash() throws IOException {
+        own = reopenCompacted();
+        SimpleRecord record = LogFixture.record("k", "v");
+        own.fill(offset -> offset == 8 ? MemoryRecords.EMPTY : pair(offset, 5, 10));
+        other.fill(offset -> offset == 8
+                ? MemoryRecords.withTransactionalRecords(offset, Compression.NONE, 7, (short) 0, 0, 5, record, record)
+                : pair(offset, 5, 10));
+        own.cut(6, 30);
+        own.restart();
+
+        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other, () -> {});
+        own.restart();
+
+        assertThat(own.log().damage().doubtfulTransactions()).hasValue(6);
     }
 
     @Test

@@ -109,8 +109,7 @@ final class Audit {
             assertThat(e.range().endOffset()).as("the end of the damage").isGreaterThan(offset);
             return true;
         } catch (KafkaStorageException e) {
-            return isolation == FetchIsolation.TXN_COMMITTED
-                    && log.damage().doubtfulTransactions().isPresent();
+            return isolation == FetchIsolation.TXN_COMMITTED && log.firstDoubtfulOffset(offset) <= offset;
         }
     }
 

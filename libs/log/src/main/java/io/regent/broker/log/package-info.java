@@ -42,8 +42,8 @@
  * <ol>
  *   <li>A missing segment gets an empty stand-in, while the files that would explain its absence are still there.
  *   <li>Interrupted deletions and compactions are finished or undone.
- *   <li>The segments are opened in ascending order. Overlaps are set aside, and a flushed segment whose indexes are
- *       wrong gets new ones.
+ *   <li>The segments are opened in ascending order. Overlaps are set aside, a hole gets an empty stand-in too, and a
+ *       flushed segment whose indexes are wrong gets new ones.
  *   <li>After an unclean shutdown, the segments behind a lost tail are deleted, while the indexes still show it. The
  *       unflushed segments are then recovered, from the resume point if that holds. The log ends at their first damaged
  *       batch that was not flushed.

@@ -66,6 +66,7 @@ class ReadErrorsTest {
                 .isInstanceOf(KafkaStorageException.class)
                 .hasMessageContaining(FailingReads.ERROR);
 
+        assertThat(read(0).verified().sizeInBytes()).isEqualTo(3 * BATCH_BYTES);
         assertThat(isOffline()).isFalse();
         assertThat(onlyRange().offsets()).isEqualTo("6-7");
         assertThat(onlyRange().reason()).contains(FailingReads.ERROR);

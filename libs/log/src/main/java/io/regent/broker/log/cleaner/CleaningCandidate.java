@@ -62,7 +62,7 @@ record CleaningCandidate(
 
     /** The offset from which damage hides which transactions were aborted. */
     private static long decidedBelow(PartitionLog log) {
-        return log.damage().doubtfulTransactions().orElse(Long.MAX_VALUE);
+        return log.firstDoubtfulOffset(log.logStartOffset());
     }
 
     /**

@@ -39,6 +39,7 @@ final class SegmentLoader {
     private final LogLoader.Checkpoints origin;
     private final NavigableMap<Long, RollNote> notes;
     private final LogRecovery recovery;
+    private final HoleDetector holes;
     private NavigableSet<Long> baseOffsets = new TreeSet<>();
     private long firstUnflushed = Long.MAX_VALUE;
 
@@ -48,6 +49,7 @@ final class SegmentLoader {
         this.origin = origin;
         this.notes = notes;
         this.recovery = recovery;
+        this.holes = new HoleDetector(log, origin);
     }
 
     /** Returns the base offset of the first segment that may not have been flushed. */
@@ -90,6 +92,11 @@ final class SegmentLoader {
         }
         IndexEnds ends = log.listing().has(segment.offsetIndexFile()) ? IndexEnds.of(segment) : IndexEnds.NONE;
         if (overlaps.resolve(segment, ends, baseOffsets)) {
+            log.relist();
+            list();
+        }
+        Long next = baseOffsets.higher(baseOffset);
+        if (next != null && holes.markBehind(segment, ends, next)) {
             log.relist();
             list();
         }

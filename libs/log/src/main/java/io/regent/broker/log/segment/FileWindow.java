@@ -11,7 +11,7 @@ import java.util.zip.Checksum;
  */
 final class FileWindow {
     private static final int FIRST_BYTES = 1024;
-    private static final int USUAL_BYTES = 256 * 1024;
+    static final int USUAL_BYTES = 256 * 1024;
 
     private final SegmentWalk.Source file;
     private final int endPosition;
@@ -57,8 +57,12 @@ final class FileWindow {
     long checksum(Checksum checksum, int position, int end) throws IOException {
         int from = position;
         while (from < end) {
-            int length = Math.min(USUAL_BYTES, end - from);
-            checksum.update(slice(from, length));
+            int loaded = from < start ? 0 : start + buffer.limit() - from;
+            int length = Math.min(loaded > 0 ? loaded : USUAL_BYTES, end - from);
+            int index = load(from, length);
+            int limit = buffer.limit();
+            checksum.update(buffer.limit(index + length).position(index));
+            buffer.limit(limit);
             from += length;
         }
         return checksum.getValue();

@@ -1,0 +1,163 @@
+package io.regent.broker.log;
+
+import static io.regent.broker.log.RepairableLog.pair;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.broker.log.repair.RangeRepair;
+import io.regent.broker.log.scrub.LogScrubber;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.record.ControlRecordType;
+import org.apache.kafka.common.record.EndTransactionMarker;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.storage.internals.log.FetchDataInfo;
+import org.apache.kafka.storage.internals.log.FetchIsolation;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code read_committed} readers get while the segment at offset 4 is missing. */
+class HiddenAbortsTest {
+    @AutoClose
+    private RepairableLog own;
+
+    @AutoClose
+    private RepairableLog other;
+
+    @BeforeEach
+    void open(@TempDir Path ownDir, @TempDir Path otherDir) {
+        own = new RepairableLog(ownDir);
+        other = new RepairableLog(otherDir);
+    }
+
+    private void addSegment(MemoryRecords... batches) {
+        for (RepairableLog replica : List.of(own, other)) {
+            List.of(batches).forEach(replica::add);
+            LogFixture.roll(replica.log());
+            replica.log().maintenance().flushRolled();
+        }
+    }
+
+    /** Writes a transaction from offset 2 to its marker at offset 4. */
+    private void addSpanning(ControlRecordType outcome) {
+        addSegment(pair(0, 5, 10), transactional(2), transactional(3));
+        addSegment(marker(4, outcome), pair(5, 5, 10));
+        addSegment(pair(7, 5, 10));
+    }
+
+    private static MemoryRecords transactional(long offset) {
+        return MemoryRecords.withTransactionalRecords(
+                offset, Compression.NONE, 7, (short) 0, (int) offset, 5, LogFixture.record("k", "v"));
+    }
+
+    private static MemoryRecords marker(long offset, ControlRecordType outcome) {
+        return MemoryRecords.withEndTransactionMarker(
+                offset, LogFixture.START_MS, 5, 7, (short) 0, new EndTransactionMarker(outcome, 0));
+    }
+
+    private void remove(String suffixes) throws IOException {
+        for (String suffix : suffixes.split(" ")) {
+            Files.deleteIfExists(own.fixture.dir.toPath().resolve("%020d.%s".formatted(4, suffix)));
+        }
+        own.restart();
+        assertThat(own.log().damage().ranges()).hasSize(1);
+    }
+
+    private FetchDataInfo read(long offset) {
+        return own.log().read(offset, 1 << 20, FetchIsolation.TXN_COMMITTED, true);
+    }
+
+    private void assertReads(long offset, Long... batches) {
+        assertThat(read(offset).records.batches())
+                .extracting(RecordBatch::baseOffset)
+                .containsExactly(batches);
+    }
+
+    private void assertWaits(long offset) {
+        assertThatThrownBy(() -> read(offset)).isInstanceOf(KafkaStorageException.class);
+    }
+
+    private void assertKnowsAbort() {
+        assertThat(read(2).abortedTransactions.orElseThrow())
+                .extracting(AbortedTransaction::firstOffset)
+                .containsExactly(2L);
+    }
+
+    private void refill() throws IOException {
+        RangeRepair.attempt(own.log(), own.log().damage().ranges().getFirst(), other, () -> {});
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log txnindex", "log txnindex index timeindex snapshot"})
+    void onlyReadersOfTheSpanningTransactionWaitUntilItsIndexIsBack(String removed) throws IOException {
+        addSpanning(ControlRecordType.ABORT);
+        remove(removed);
+        own.restart();
+
+        assertReads(0, 0L);
+        assertWaits(2);
+        assertWaits(3);
+        assertReads(7, 7L);
+        assertThat(own.fetch(2, 1 << 20).records()).hasSize(2);
+
+        refill();
+        assertWaits(2);
+
+        LogScrubber.run(own.log(), 2, Long.MAX_VALUE, bytes -> {});
+        assertKnowsAbort();
+        assertThat(own.log().damage().isSound()).isTrue();
+    }
+
+    @Test
+    void nobodyWaitsBeforeASegmentWhoseTransactionIndexRemains() throws IOException {
+        addSpanning(ControlRecordType.ABORT);
+        remove("log");
+
+        assertKnowsAbort();
+        refill();
+        assertKnowsAbort();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log", "log index timeindex snapshot"})
+    void nobodyWaitsBeforeASegmentThatNoTransactionSpans(String removed) throws IOException {
+        addSegment(pair(0, 5, 10), transactional(2), marker(3, ControlRecordType.COMMIT));
+        addSegment(pair(4, 5, 10));
+        addSegment(pair(6, 5, 10));
+        remove(removed);
+
+        assertReads(0, 0L, 2L, 3L);
+    }
+
+    @Test
+    void aRefillWithoutAbortsEndsTheWaitAtOnce() throws IOException {
+        addSpanning(ControlRecordType.COMMIT);
+        remove("log");
+        assertWaits(2);
+
+        refill();
+
+        assertReads(2, 2L, 3L);
+    }
+
+    @Test
+    void anOperatorsDiscardEndsTheWait() throws IOException {
+        addSpanning(ControlRecordType.COMMIT);
+        remove("log");
+        assertWaits(2);
+
+        own.discard(own.log().damage().ranges().getFirst());
+
+        assertReads(2, 2L, 3L);
+    }
+}

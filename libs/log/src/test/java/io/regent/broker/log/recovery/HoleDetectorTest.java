@@ -1,0 +1,152 @@
+package io.regent.broker.log.recovery;
+
+import static io.regent.broker.log.RepairableLog.pair;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.regent.broker.log.DamagedRecordsException;
+import io.regent.broker.log.LogFixture;
+import io.regent.broker.log.PartitionLog;
+import io.regent.broker.log.RepairableLog;
+import io.regent.broker.log.repair.RangeDiscard;
+import io.regent.broker.log.repair.RangeRepair;
+import io.regent.broker.log.segment.DamagedRange;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.storage.internals.log.LogConfig;
+import org.apache.kafka.storage.internals.log.LogSegment;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which gaps between segments count as missing ranges. Kafka's own class writes the segments. */
+class HoleDetectorTest {
+    private static final LogConfig DELETE = LogFixture.config();
+    private static final LogLoader.Checkpoints CLEAN = new LogLoader.Checkpoints(true, 0, 0);
+
+    private LogFixture fixture;
+
+    @AutoClose("closeHandlers")
+    private PartitionLog log;
+
+    @BeforeEach
+    void create(@TempDir Path root) throws IOException {
+        fixture = new LogFixture(root);
+        Files.createDirectories(fixture.dir.toPath());
+    }
+
+    /** Writes a segment that begins with the first of these batches of two records. */
+    private void write(long... offsets) throws IOException {
+        try (LogSegment segment = LogSegment.open(fixture.dir, offsets[0], DELETE, Time.SYSTEM, 0, false)) {
+            for (long offset : offsets) {
+                segment.append(offset + 1, pair(offset, 5, 10));
+            }
+        }
+    }
+
+    private void writeWithoutFourToSeven() throws IOException {
+        write(0, 2);
+        write(8);
+        write(10);
+    }
+
+    private List<String> rangesAfterStart(LogConfig config, LogLoader.Checkpoints origin) {
+        if (log != null) {
+            log.close();
+        }
+        log = fixture.open(config, origin);
+        log.updateHighWatermark(log.logEndOffset());
+        return log.damage().ranges().stream().map(DamagedRange::offsets).toList();
+    }
+
+    @Test
+    void readersWaitAtAHoleAlsoAfterARestartUntilItIsRefilled(@TempDir Path otherDir) throws IOException {
+        writeWithoutFourToSeven();
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).containsExactly("4-7");
+        assertThat(rangesAfterStart(DELETE, CLEAN)).containsExactly("4-7");
+        assertThatThrownBy(() -> LogFixture.values(log, 0)).isInstanceOf(DamagedRecordsException.class);
+
+        try (RepairableLog other = new RepairableLog(otherDir)) {
+            other.fill(offset -> pair(offset, 5, 10));
+            RangeRepair.attempt(log, log.damage().ranges().getFirst(), other, () -> {});
+        }
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+        assertThat(LogFixture.values(log, 0)).hasSize(12);
+    }
+
+    @Test
+    void eachHoleBelowTheRecoveryPointIsFoundAfterACrash() throws IOException {
+        writeWithoutFourToSeven();
+        write(14);
+
+        assertThat(rangesAfterStart(DELETE, new LogLoader.Checkpoints(false, 0, 14)))
+                .containsExactly("4-7", "12-13");
+        assertThat(log.logEndOffset()).isEqualTo(16);
+    }
+
+    @Test
+    void aStartThatWasInterruptedWhileItMarkedAHoleIsRepeated() throws IOException {
+        writeWithoutFourToSeven();
+        Files.createFile(fixture.dir.toPath().resolve("%020d.timeindex".formatted(4)));
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).containsExactly("4-7");
+    }
+
+    @Test
+    void aHoleThatTheBrokerHasDiscardedRaisesNoSecondAlarm() throws IOException {
+        writeWithoutFourToSeven();
+        assertThat(rangesAfterStart(DELETE, CLEAN)).hasSize(1);
+        List<DamagedRange> ranges = log.damage().ranges();
+
+        RangeDiscard.run(log, ranges.getFirst(), ranges, RangeDiscard.Decider.BROKER);
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+        assertThat(LogFixture.values(log, 0)).hasSize(8);
+    }
+
+    @Test
+    void aGapIsLegalIfTheLogIsCompactedOrHasBeenCleanedOrStartsBehindIt() throws IOException {
+        writeWithoutFourToSeven();
+
+        assertThat(rangesAfterStart(LogFixture.config("cleanup.policy", "compact,delete"), CLEAN))
+                .isEmpty();
+        assertThat(rangesAfterStart(DELETE, new LogLoader.Checkpoints(true, 0, 0, OptionalLong.of(8))))
+                .isEmpty();
+        assertThat(rangesAfterStart(DELETE, new LogLoader.Checkpoints(true, 8, 0)))
+                .isEmpty();
+        assertThat(fixture.dir.listFiles()).extracting(File::getName).noneMatch(name -> name.contains("04."));
+    }
+
+    @Test
+    void aGapIsLegalIfTheOldestSegmentShowsCompaction() throws IOException {
+        write(0, 4);
+        write(6);
+        write(12);
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+    }
+
+    @Test
+    void aGapIsLegalIfTheSegmentBeforeItShowsCompaction() throws IOException {
+        write(0);
+        write(2, 6);
+        write(12);
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+    }
+
+    @Test
+    void aGapThatNoIndexCanSpanIsLegal() throws IOException {
+        write(0);
+        write(1L << 32);
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+    }
+}

@@ -11,7 +11,8 @@ import org.apache.kafka.server.common.CheckpointFile.EntryFormatter;
  * <p>Kafka refuses any further word or line in these files, but ignores white space at the end of a line. The checksum
  * therefore consists of 18 binary digits, with a space for 0 and a tab for 1: two for its version, and the low 16 bits
  * of the entry's CRC-32C. Kafka and older releases drop it when they rewrite the file, so it is never out of date. A
- * line without a checksum is accepted.
+ * line without a checksum is accepted. So is one that ends in spaces alone, as after it was pasted from a terminal: the
+ * version always has a tab, and no flipped bit turns a tab into a space.
  */
 public record CheckedLines<T>(EntryFormatter<T> plain) implements EntryFormatter<T> {
     private static final int VERSION = 1;
@@ -29,9 +30,8 @@ public record CheckedLines<T>(EntryFormatter<T> plain) implements EntryFormatter
     @Override
     public Optional<T> fromString(String line) {
         String text = line.stripTrailing();
-        return line.length() - text.length() <= STRAY_SPACES || hasRightChecksum(line)
-                ? plain.fromString(text)
-                : Optional.empty();
+        boolean hasChecksum = line.length() - text.length() > STRAY_SPACES && line.indexOf('\t', text.length()) >= 0;
+        return !hasChecksum || hasRightChecksum(line) ? plain.fromString(text) : Optional.empty();
     }
 
     public static boolean hasRightChecksum(String line) {

@@ -7,6 +7,8 @@ import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.directory.OffsetCheckpointFile;
+import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.files.MetadataFiles;
 import io.regent.broker.log.power.InMemory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -179,6 +181,28 @@ class DamagedSmallFilesTest {
 
         assertThat(OffsetCheckpointFile.readIfExists(file.getParent().toFile(), OffsetCheckpointFile.LOG_START))
                 .isEqualTo(Map.of(ORDERS, 2L, OTHER, 1L));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" ", "        "})
+    void checkpointsWhoseTabsBecameSpacesCount(String tab) throws IOException {
+        Path starts = root.resolve("a").resolve(OffsetCheckpointFile.LOG_START);
+        Path cleaned = starts.resolveSibling(OffsetCheckpointFile.CLEANER);
+        Path epochs = root.resolve("a/orders-0/leader-epoch-checkpoint");
+        Files.writeString(starts, Files.readString(starts).replace("\t", tab));
+        Files.write(cleaned, Files.readAllBytes(starts));
+        Files.writeString(epochs, Files.readString(epochs).replace("\t", tab));
+
+        assertThat(OffsetCheckpointFile.readIfExists(starts.getParent().toFile(), OffsetCheckpointFile.CLEANER))
+                .isEqualTo(Map.of(ORDERS, 2L));
+        assertThat(MetadataFiles.readEpochs(LogListing.of(epochs.getParent().toFile())))
+                .hasSize(3);
+        logs.start();
+        try {
+            assertThat(logs.log(ORDERS).logStartOffset()).isEqualTo(2);
+        } finally {
+            logs.close();
+        }
     }
 
     @Test

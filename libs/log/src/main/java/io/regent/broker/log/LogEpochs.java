@@ -1,11 +1,14 @@
 package io.regent.broker.log;
 
+import com.google.common.collect.Iterables;
 import io.regent.broker.log.disk.DiskTask;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.ScheduledFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.util.Scheduler;
@@ -165,6 +168,19 @@ final class LogEpochs extends LeaderEpochFileCache {
             set(entries);
         }
         return isExpected;
+    }
+
+    /** Adds epochs among the known ones. A known epoch gets the lower of its two start offsets. */
+    synchronized void addStarts(List<EpochEntry> more) {
+        List<EpochEntry> known = epochEntries();
+        NavigableMap<Integer, EpochEntry> all = new TreeMap<>();
+        for (EpochEntry entry : Iterables.concat(known, more)) {
+            all.merge(entry.epoch, entry, (one, other) -> one.startOffset <= other.startOffset ? one : other);
+        }
+        List<EpochEntry> merged = List.copyOf(all.values());
+        if (!merged.equals(known)) {
+            set(merged);
+        }
     }
 
     private void set(List<EpochEntry> entries) {

@@ -74,6 +74,23 @@ public final class UnopenedLog {
         }
     }
 
+    /**
+     * Takes up again the stored leader epochs whose first records compaction has removed, so that recovery has found
+     * them too late or not at all. If a record has the epoch that is stored for its offset, the stored epochs before it
+     * are those of this log, and not of a truncated one.
+     */
+    public void restoreCompactedEpochs() {
+        for (EpochEntry found : epochs.epochEntries().reversed()) {
+            List<EpochEntry> before = storedEpochs.stream()
+                    .filter(stored -> stored.startOffset <= found.startOffset)
+                    .toList();
+            if (!before.isEmpty() && before.getLast().epoch == found.epoch) {
+                epochs.addStarts(before);
+                return;
+            }
+        }
+    }
+
     /** Notes that the stored leader epochs are on the disk, so that they need no flush. */
     public void markEpochsDurable() {
         epochs.markDurable();

@@ -58,7 +58,8 @@ class SegmentLeaseTest {
             }
             case REPAIR -> {
                 own.flip(6, 40);
-                RangeRepair.attempt(log, own.findDamage().getFirst(), (offset, maxBytes) -> pair(offset, 5, 10), () -> {});
+                RangeRepair.attempt(
+                        log, own.findDamage().getFirst(), (offset, maxBytes) -> pair(offset, 5, 10), () -> {});
             }
             case NEW_INDEXES -> log.lease(0).commit(() -> log.maintenance().replaceIndexes(first, first::txnIndex));
             case MOVE -> log.maintenance().moveDir("orders-0.0123456789abcdef0123456789abcdef-future");

@@ -2,6 +2,7 @@ package io.regent.broker.log.recovery;
 
 import io.regent.broker.log.UnopenedLog;
 import io.regent.broker.log.files.DamageNotes;
+import io.regent.broker.log.files.MergedSegments;
 import io.regent.broker.log.files.RollNote;
 import io.regent.broker.log.segment.IndexEnds;
 import io.regent.broker.log.segment.SegmentOpener;
@@ -58,10 +59,13 @@ final class SegmentLoader {
     }
 
     /** Opens the segments in ascending order, because a segment's transactions may depend on earlier segments. */
-    void openAll() throws IOException {
+    void openAll(MergedSegments merged) throws IOException {
         list();
         var overlaps = new SegmentOverlapResolver(
-                log.dir, DamageNotes.read(log.listing()).offsets(), log.environment.spaceIn(log.dir.getParent()));
+                log.dir,
+                DamageNotes.read(log.listing()).offsets(),
+                merged,
+                log.environment.spaceIn(log.dir.getParent()));
         for (Long base = baseOffsets.ceiling(0L); base != null; base = baseOffsets.higher(base)) {
             log.segments.add(open(base, overlaps));
         }

@@ -3,6 +3,7 @@ package io.regent.broker.log.recovery;
 import com.google.common.io.ByteStreams;
 import io.regent.broker.log.OutdatedBytes;
 import io.regent.broker.log.disk.DiskSpace;
+import io.regent.broker.log.files.MergedSegments;
 import io.regent.broker.log.segment.BatchHeader;
 import io.regent.broker.log.segment.IndexEnds;
 import io.regent.broker.log.segment.SegmentWalk;
@@ -34,11 +35,12 @@ import org.slf4j.LoggerFactory;
  * <p>Each change first removes the earlier segment's offset index. The loader then rebuilds that segment's indexes and
  * the later producer snapshots, and a start after a crash examines the segment again.
  *
- * <p>Two batches, or a batch and an index, must show the overlap, so one flipped bit removes nothing.
+ * <p>Two batches, or a batch and an index, must show the overlap, so one flipped bit removes nothing. Segments that the
+ * cleaner has merged into an earlier one may overlap no batch, and only {@link MergedSegments} shows them.
  *
  * @param notedDamage where the last run has found damage, which an overlap resembles
  */
-record SegmentOverlapResolver(File dir, List<Long> notedDamage, DiskSpace space) {
+record SegmentOverlapResolver(File dir, List<Long> notedDamage, MergedSegments merged, DiskSpace space) {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentOverlapResolver.class);
 
     /**
@@ -54,7 +56,17 @@ record SegmentOverlapResolver(File dir, List<Long> notedDamage, DiskSpace space)
     /** Sets aside what a segment and the later ones both have. Returns whether any file has changed. */
     boolean resolve(LogSegment segment, IndexEnds indexes, NavigableSet<Long> baseOffsets) throws IOException {
         Long next = baseOffsets.higher(segment.baseOffset());
-        if (next == null || !mayReach(segment, indexes, next)) {
+        if (next == null) {
+            return false;
+        }
+        long mergedEnd = merged.endOf(segment, indexes, next).orElse(-1);
+        if (baseOffsets.contains(mergedEnd)) {
+            for (long base : baseOffsets.subSet(next, mergedEnd)) {
+                setAside(base, segment);
+            }
+            return true;
+        }
+        if (!mayReach(segment, indexes, next)) {
             return false;
         }
         Optional<Contents> earlier = read(segment.baseOffset(), baseOffsets).filter(own -> own.confirmedEnd() > next);

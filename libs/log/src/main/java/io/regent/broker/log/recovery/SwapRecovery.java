@@ -3,6 +3,7 @@ package io.regent.broker.log.recovery;
 import io.regent.broker.log.SegmentFiles;
 import io.regent.broker.log.UnopenedLog;
 import io.regent.broker.log.files.LogListing;
+import io.regent.broker.log.files.MergedSegments;
 import io.regent.broker.log.files.RollNote;
 import java.io.File;
 import java.io.IOException;
@@ -40,7 +41,8 @@ record SwapRecovery(UnopenedLog log) {
 
     private static boolean isDeleted(File file) {
         return file.getName().endsWith(LogFileUtils.DELETED_FILE_SUFFIX)
-                && RollNote.parse(file).isEmpty();
+                && RollNote.parse(file).isEmpty()
+                && !file.getName().equals(MergedSegments.NAME);
     }
 
     private static boolean isSwappedLog(File file) {

@@ -3,6 +3,7 @@ package io.regent.broker.replica.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.broker.log.DamagedRecordsException;
+import io.regent.broker.log.LogSlice;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.fetcher.SteppedFetcher;
 import io.regent.broker.replica.history.Judge.Batch;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.record.ControlRecordType;
 import org.apache.kafka.common.record.FileRecords.TimestampAndOffset;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
+import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -54,6 +56,25 @@ final class Audit {
         audit.checkFetches(FetchIsolation.TXN_COMMITTED, log.lastStableOffset());
     }
 
+    /**
+     * Checks one fetch from a replica that may not know of its damage yet: it delivers what was written, and skips
+     * nothing. A batch's leader epoch, which no checksum covers, is not compared.
+     */
+    static void firstFetch(PartitionLog log, Judge judge, long offset, int maxBytes) {
+        Fetched fetched = fetch(log, offset, maxBytes, FetchIsolation.HIGH_WATERMARK);
+        Set<Long> present = fetched.items().stream().map(Item::offset).collect(Collectors.toSet());
+        List<Item> written = judge.view(log.logStartOffset(), present).records(offset, fetched.position(), false);
+        assertThat(withoutEpochs(fetched.items()))
+                .as("a fetch of %d bytes at offset %d, before any scan", maxBytes, offset)
+                .isEqualTo(withoutEpochs(written));
+    }
+
+    private static List<Item> withoutEpochs(List<Item> items) {
+        return items.stream()
+                .map(item -> new Item(item.offset(), 0, item.timestamp(), item.key(), item.value()))
+                .toList();
+    }
+
     private Audit(PartitionLog log, Judge judge, Random random, boolean isDamaged) {
         this.isDamaged = isDamaged;
         this.log = log;
@@ -65,7 +86,7 @@ final class Audit {
                 offset++;
                 continue;
             }
-            Fetched fetched = fetch(offset, Integer.MAX_VALUE, FetchIsolation.LOG_END);
+            Fetched fetched = fetch(log, offset, Integer.MAX_VALUE, FetchIsolation.LOG_END);
             assertThat(fetched.position()).as("the position after a fetch").isGreaterThan(offset);
             stored.addAll(fetched.items());
             offset = fetched.position();
@@ -91,7 +112,7 @@ final class Audit {
                 continue;
             }
             int maxBytes = drawFetchSize(random);
-            Fetched fetched = fetch(offset, maxBytes, isolation);
+            Fetched fetched = fetch(log, offset, maxBytes, isolation);
             long end = fetched.position() == offset ? bound : Math.min(bound, fetched.position());
             assertThat(fetched.items())
                     .as("a fetch (%s) of %d bytes at offset %d", isolation, maxBytes, offset)
@@ -119,14 +140,15 @@ final class Audit {
     }
 
     /** Drops aborted records as clients do. Only a read up to the log end delivers the markers. */
-    private Fetched fetch(long offset, int maxBytes, FetchIsolation isolation) {
+    private static Fetched fetch(PartitionLog log, long offset, int maxBytes, FetchIsolation isolation) {
         FetchDataInfo data = log.read(offset, maxBytes, isolation, true);
         List<AbortedTransaction> toCome = new ArrayList<>(data.abortedTransactions.orElse(List.of()));
         toCome.sort(Comparator.comparingLong(AbortedTransaction::firstOffset));
         Set<Long> aborting = new HashSet<>();
         List<Item> items = new ArrayList<>();
         long position = offset;
-        for (RecordBatch batch : SteppedFetcher.inMemory(data.records).batches()) {
+        Records sent = data.records instanceof LogSlice slice ? slice.verified() : data.records;
+        for (RecordBatch batch : SteppedFetcher.inMemory(sent).batches()) {
             while (!toCome.isEmpty() && toCome.getFirst().firstOffset() <= batch.lastOffset()) {
                 aborting.add(toCome.removeFirst().producerId());
             }

@@ -26,8 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * number. The test prints the outcomes for each kind of file.
  *
  * <p>Each seed damages one place in one file of a running, stopped or killed broker, and half of the trials damage a
- * segment. About one seed in a thousand fails, because it meets damage that a broker cannot notice;
- * docs/reference/guarantees.md lists those kinds.
+ * segment.
  */
 @Tag("thorough")
 class DamagedFilesTest {
@@ -36,11 +35,12 @@ class DamagedFilesTest {
 
     /**
      * These rare trials cut a cleaned segment above the recovery point, truncate behind a damaged timestamp, empty a
-     * transaction index during a read, and remove an emptied first segment. The last two copy a log in which only an
-     * emptied marker has a producer's epoch.
+     * transaction index during a read, and remove an emptied first segment. The next two copy a log in which only an
+     * emptied marker has a producer's epoch. Three cut a closed segment between two batches, and the last three flip a
+     * bit in the leader epoch of an epoch's first batch before that is flushed.
      */
     @ParameterizedTest
-    @ValueSource(longs = {2152, 4841, 5230, 5611, 3573, 4083})
+    @ValueSource(longs = {2152, 4841, 5230, 5611, 3573, 4083, 3687, 4539, 4726, 4470, 5214, 5977})
     void rareInjuriesCostNoRecordEither(long seed, @TempDir(factory = InMemory.class) Path root) throws Exception {
         try (SharedParts shared = new SharedParts();
                 DamageTrial trial = new DamageTrial(seed, root, shared)) {

@@ -9,7 +9,9 @@ import io.regent.broker.log.cleaner.LogCleaner;
 import io.regent.broker.log.manager.FutureLog;
 import io.regent.broker.log.manager.LogMoves;
 import io.regent.broker.log.manager.ManagedLogs;
+import io.regent.broker.log.repair.RangeRepair;
 import io.regent.broker.log.scrub.LogScrubber;
+import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.replica.Partition;
 import io.regent.broker.replica.PartitionContext;
 import io.regent.broker.replica.PartitionRegistry;
@@ -22,13 +24,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.LeaderAndIsrRequestData.LeaderAndIsrPartitionState;
+import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.storage.internals.log.FetchIsolation;
 
 /** One broker's replica in a history, with the broker's own log manager, cleaner and replication on two disks. */
 final class Replica implements AutoCloseable {
@@ -113,6 +118,23 @@ final class Replica implements AutoCloseable {
         cleaner.holds().setOtherReplicas(wanted -> Maps.transformValues(wanted, offset -> stored));
         cleaner.cleanDue();
         assertThat(cleaner.warnings(toString())).as("the cleaner's warnings").isEmpty();
+    }
+
+    /** Repairs a damaged range from another replica, as the broker's repair job does. */
+    void repair(DamagedRange range, Replica other) throws IOException {
+        var source = new RangeRepair.Source() {
+            @Override
+            public MemoryRecords fetch(long offset, int maxBytes) {
+                return SteppedFetcher.inMemory(
+                        other.log().read(offset, maxBytes, FetchIsolation.HIGH_WATERMARK, true).records);
+            }
+
+            @Override
+            public OptionalLong removedBelow(long offset) {
+                return OptionalLong.of(other.log().tombstones().removedBelow());
+            }
+        };
+        RangeRepair.attempt(log(), range, source, () -> logs.manager.cleaner().truncated(log(), range.firstOffset()));
     }
 
     /** Runs the broker's periodic jobs: flushes, checkpoints, the deletion of segments and the expiry of producers. */

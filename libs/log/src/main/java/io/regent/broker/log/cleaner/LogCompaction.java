@@ -8,6 +8,7 @@ import io.regent.broker.log.batch.DecompressionBuffers;
 import io.regent.broker.log.disk.DiskSpace;
 import io.regent.broker.log.reader.VerifyingBatchReader;
 import io.regent.broker.log.scrub.LogScrubber;
+import io.regent.broker.log.segment.ActiveIndexes;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -303,6 +304,7 @@ final class LogCompaction {
                 cleaned.deleteIfExists();
                 return !copy.differs();
             }
+            ActiveIndexes.indexLastBatch(cleaned, Long.MAX_VALUE);
             cleaned.onBecomeInactiveSegment();
             cleaned.flush();
             if (group.getLast().log().file().exists()) {

@@ -7,6 +7,7 @@ import org.apache.kafka.common.utils.OperatingSystem;
 import org.apache.kafka.storage.internals.log.AbstractIndex;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.OffsetIndex;
 import org.apache.kafka.storage.internals.log.TimestampOffset;
 
 /** Gives the indexes of an active segment room for appends, and takes it away again. Called under the log's lock. */
@@ -33,6 +34,24 @@ public final class ActiveIndexes {
             }
             file.seek(index.sizeInBytes());
             file.read();
+        }
+    }
+
+    /**
+     * Ends the offset index of a segment that is being closed with its last batch, if the index has room. In a
+     * compacted log, nothing else would tell a file that has lost its end from one that the cleaner has shortened.
+     */
+    public static void indexLastBatch(LogSegment segment, long endOffset) throws IOException {
+        OffsetIndex index = segment.offsetIndex();
+        int indexed = index.lookup(index.lastOffset()).position;
+        long limit = Math.min(endOffset, segment.baseOffset() + Integer.MAX_VALUE);
+        try {
+            LastBatch.find(segment, indexed, segment.size())
+                    .filter(last -> last.start() > indexed && !index.isFull())
+                    .filter(last -> index.lastOffset() + 1 < last.nextOffset() && last.nextOffset() <= limit)
+                    .ifPresent(last -> index.append(last.nextOffset() - 1, last.start()));
+        } catch (IOException unreadable) {
+            // The scan or a read reports these bytes.
         }
     }
 

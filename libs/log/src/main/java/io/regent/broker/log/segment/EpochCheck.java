@@ -15,7 +15,7 @@ import java.util.function.LongFunction;
 public final class EpochCheck {
     private static final int UNLIKELY_JUMP = 1024;
 
-    private record Seen(BatchHeader header, int expectedEpoch) {
+    private record Seen(BatchHeader header, int expectedEpoch, boolean isListed) {
         boolean agrees() {
             return header.leaderEpoch() == expectedEpoch;
         }
@@ -41,7 +41,14 @@ public final class EpochCheck {
     /** Takes the next batch, and returns the verdict on the one before it. */
     public Optional<DamagedRange> add(BatchHeader batch) {
         OptionalInt expected = batch.hasCurrentFormat() ? epochAt.apply(batch.lastOffset()) : OptionalInt.empty();
-        return advance(Optional.of(new Seen(batch, expected.orElse(batch.leaderEpoch()))));
+        if (expected.isPresent()) {
+            // The checkpoint begins behind the first batch if recovery has found that batch's epoch out of order.
+            last = last.map(seen ->
+                    !seen.isListed() && seen.header().position() == 0 && seen.expectedEpoch() > expected.getAsInt()
+                            ? new Seen(seen.header(), expected.getAsInt(), false)
+                            : seen);
+        }
+        return advance(Optional.of(new Seen(batch, expected.orElse(batch.leaderEpoch()), expected.isPresent())));
     }
 
     /** Whether the last batch disagrees, and so needs the next one for its verdict. */
@@ -69,7 +76,7 @@ public final class EpochCheck {
                 ? 0 <= batch.leaderEpoch() && batch.leaderEpoch() < odd.expectedEpoch()
                 : hasEpoch(beforeLast, batch.leaderEpoch());
         boolean isCertain = seemsFlipped(batch.leaderEpoch(), odd.expectedEpoch())
-                || (hasEpoch(next, odd.expectedEpoch()) && !continuesEarlierEpoch);
+                || (odd.isListed() && hasEpoch(next, odd.expectedEpoch()) && !continuesEarlierEpoch);
         return new DamagedRange(
                 isCertain ? DamagedRange.Kind.EPOCH : DamagedRange.Kind.DOUBTFUL_EPOCH,
                 segment,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.fixtures.Settings;
 import io.regent.local.cluster.NodeName;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -16,6 +17,7 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -25,24 +27,43 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
+import org.awaitility.core.ConditionFactory;
 
 /** A partition with one record in each batch, whose files a test damages. Reading it takes several fetches. */
 record DecayingTopic(ItCluster cluster, String name) {
     static final List<Long> OFFSETS = LongStream.range(0, 150).boxed().toList();
 
+    /** The first offset of the third of a segmented topic's five segments. */
+    static final int MIDDLE_SEGMENT = 60;
+
+    static final int SEGMENT_RECORDS = 30;
+
     private static final int VALUE_BYTES = 20_000;
 
     static DecayingTopic create(ItCluster cluster, String name, Integer... replicas) throws Exception {
-        cluster.create(ItCluster.placed(name, List.of(List.of(replicas))));
+        return create(cluster, ItCluster.placed(name, List.of(List.of(replicas))));
+    }
+
+    /** Creates a topic with five segments, which broker 1 leads and broker 2 follows. */
+    static DecayingTopic createSegmented(ItCluster cluster, String name, String cleanupPolicy) throws Exception {
+        String segmentBytes = Integer.toString(SEGMENT_RECORDS * VALUE_BYTES + VALUE_BYTES / 2);
+        return create(
+                cluster,
+                ItCluster.placed(name, List.of(List.of(1, 2)))
+                        .configs(Map.of("segment.bytes", segmentBytes, "cleanup.policy", cleanupPolicy)));
+    }
+
+    private static DecayingTopic create(ItCluster cluster, NewTopic topic) throws Exception {
+        cluster.create(topic);
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()),
                 new StringSerializer(),
                 new StringSerializer())) {
             for (long offset : OFFSETS) {
-                producer.send(new ProducerRecord<>(name, valueAt(offset))).get();
+                producer.send(new ProducerRecord<>(topic.name(), "%04d".formatted(offset), valueAt(offset))).get();
             }
         }
-        return new DecayingTopic(cluster, name);
+        return new DecayingTopic(cluster, topic.name());
     }
 
     private static String valueAt(long offset) {
@@ -55,6 +76,11 @@ record DecayingTopic(ItCluster cluster, String name) {
 
     Path segmentOn(int broker) {
         return LogFileUtils.logFile(dirOn(broker).toFile(), 0).toPath();
+    }
+
+    /** Returns the file of the {@link #MIDDLE_SEGMENT} that has this suffix. */
+    Path middleFileOn(int broker, String suffix) {
+        return dirOn(broker).resolve(LogFileUtils.filenamePrefixFromOffset(MIDDLE_SEGMENT) + suffix);
     }
 
     /** Changes a byte in the middle of a record's value. */
@@ -71,30 +97,59 @@ record DecayingTopic(ItCluster cluster, String name) {
                 .pollInterval(Duration.ofMillis(200))
                 .pollInSameThread()
                 .ignoreExceptionsInstanceOf(KafkaException.class)
-                .until(this::consumeOnce, read -> true);
+                .until(() -> consumeOnce(Map.of()), read -> true);
     }
 
-    private List<Long> consumeOnce() {
-        List<Long> offsets = new ArrayList<>();
-        TopicPartition partition = new TopicPartition(name, 0);
-        try (var consumer = new KafkaConsumer<>(
-                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+    /** Reads to the end with one consumer that has these settings. */
+    List<Long> consumeOnce(Map<String, String> settings) {
+        try (Reader reader = new Reader(settings)) {
+            return reader.readToEnd();
+        }
+    }
+
+    /** A consumer that starts at offset 0, and checks each value. One thread. */
+    final class Reader implements AutoCloseable {
+        private final TopicPartition partition = new TopicPartition(name, 0);
+        private final List<Long> offsets = new ArrayList<>();
+        private final KafkaConsumer<String, String> consumer;
+
+        Reader(Map<String, String> settings) {
+            consumer = new KafkaConsumer<>(
+                    Map.<String, Object>copyOf(Settings.merged(cluster.clientSettings(), settings)),
+                    new StringDeserializer(),
+                    new StringDeserializer());
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
-            await().atMost(ItCluster.TIMEOUT)
-                    .pollInterval(Duration.ofMillis(1))
-                    .pollInSameThread()
-                    .until(() -> {
-                        for (var record : consumer.poll(Duration.ofMillis(100))) {
-                            assertThat(record.value()).isEqualTo(valueAt(record.offset()));
-                            offsets.add(record.offset());
-                        }
-                        return consumer.position(partition) == OFFSETS.size();
-                    });
         }
-        return offsets;
+
+        /** Returns all offsets that it has received. */
+        List<Long> readToEnd() {
+            polling().until(this::poll, position -> position == OFFSETS.size());
+            return offsets;
+        }
+
+        /** Checks that it receives all records before this offset, and then stays there for some time. */
+        void assertWaitsAt(int offset, Duration time) {
+            polling().during(time).until(this::poll, position -> position == offset);
+            assertThat(offsets).isEqualTo(OFFSETS.subList(0, offset));
+        }
+
+        private static ConditionFactory polling() {
+            return await().atMost(ItCluster.TIMEOUT).pollInterval(Duration.ofMillis(1)).pollInSameThread();
+        }
+
+        private long poll() {
+            for (var record : consumer.poll(Duration.ofMillis(100))) {
+                assertThat(record.value()).isEqualTo(valueAt(record.offset()));
+                offsets.add(record.offset());
+            }
+            return consumer.position(partition);
+        }
+
+        @Override
+        public void close() {
+            consumer.close();
+        }
     }
 
     /** Sets the ranges that all brokers give up. */

@@ -1,10 +1,14 @@
 package io.regent.it.storage;
 
-import static io.regent.it.storage.StoredFiles.regent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.admin.disk.DurableFiles;
+import io.regent.it.fixtures.Commands;
+import io.regent.it.fixtures.DiscardCommands;
+import io.regent.it.fixtures.Guide;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -20,11 +25,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
 
 /**
- * The copies of records that a broker keeps beside a log: a directory {@code previous-copy} and a file
+ * The copies of records that release 1.3.0 keeps beside a log: a directory {@code previous-copy} and a file
  * {@code outdated-bytes-OFFSET}. The README of {@code stored-by-64696b49d} describes both logs.
  */
 record StoredCopies(StoredNodes nodes) {
@@ -34,6 +38,9 @@ record StoredCopies(StoredNodes nodes) {
     /** The number of records in a log. Each of its segments has three. */
     private static final int RECORDS = 9;
 
+    /** The number of records that the interrupted copy has. */
+    private static final int COPIED_RECORDS = 7;
+
     private static final int MIDDLE_SEGMENT = 3;
     private static final String OUTDATED_BYTES = "outdated-bytes-" + MIDDLE_SEGMENT;
 
@@ -41,7 +48,7 @@ record StoredCopies(StoredNodes nodes) {
     private static final Map<String, String> SLOW_FOLLOWER = Map.of(
             "replica.fetch.max.bytes", "1", "replica.fetch.min.bytes", "1000000", "replica.fetch.wait.max.ms", "25000");
 
-    /** Writes this data to a new cluster in the directory that the argument names. */
+    /** Writes this data to a new cluster in the directory that the argument names. It needs the jars of 1.3.0. */
     public static void main(String[] arguments) throws Exception {
         try (StoredNodes nodes = new StoredNodes(Path.of(arguments[0]))) {
             StoredCopies copies = new StoredCopies(nodes);
@@ -89,34 +96,79 @@ record StoredCopies(StoredNodes nodes) {
 
     /** Checks that broker 1 reports and keeps the outdated bytes, and serves each record of that log once. */
     private void verifyOutdatedBytes() {
-        await().atMost(StoredNodes.TIMEOUT)
-                .untilAsserted(() -> assertThat(regent("health", "--bootstrap-server=" + nodes.address("PLAINTEXT")))
-                        .contains(OUTDATED_BYTES));
+        awaitFinding(OUTDATED_BYTES);
         assertThat(read(OVERLAPPED, 0)).isEqualTo(valuesFrom(0));
         assertThat(directory(OVERLAPPED).resolve(OUTDATED_BYTES)).isNotEmptyFile();
     }
 
     /**
-     * Starts both brokers. Checks that broker 1 completes its new copy, removes the previous one, and keeps the
+     * Starts both brokers. Checks that broker 1 completes its new copy, and keeps and reports the previous copy and the
      * outdated bytes.
      */
-    void verifyNewCopy() {
-        assertThat(previousCopy()).isNotEmptyDirectory();
+    void verifyNewCopy() throws IOException {
+        Map<Path, String> stored = previousFiles();
         nodes.start(2, Map.of());
         nodes.start(1, Map.of());
-        await().atMost(StoredNodes.TIMEOUT).until(() -> Files.notExists(previousCopy()));
+        await().atMost(StoredNodes.TIMEOUT).ignoreExceptions().until(this::hasTwoInSyncReplicas);
         verifyOutdatedBytes();
         nodes.stop(2);
         assertThat(read(COPIED, 0)).isEqualTo(valuesFrom(0));
+        awaitFinding("previous-copy", COPIED.toString());
+        assertThat(previousFiles()).isNotEmpty().isEqualTo(stored);
     }
 
-    /** Goes back to the previous copy as the guide says, and checks that broker 1 alone serves its records. */
-    void verifyPreviousCopy() throws IOException {
-        Path kept = Files.move(previousCopy(), nodes.file("kept"));
-        Utils.delete(directory(COPIED).toFile());
-        Files.move(kept, directory(COPIED));
-        nodes.start(1, Map.of("regent.leader.recovery.timeout.ms", "500"));
+    private boolean hasTwoInSyncReplicas() throws Exception {
+        try (Admin admin = nodes.admin()) {
+            var topic = admin.describeTopics(List.of(COPIED.topic())).allTopicNames().get().get(COPIED.topic());
+            return topic.partitions().getFirst().isr().size() == 2;
+        }
+    }
+
+    /**
+     * Starts only broker 1, which must not merge the previous copy into its incomplete log. Then goes back to that copy
+     * as the guide says, and checks that the broker serves its records.
+     */
+    void verifyPreviousCopy() throws Exception {
+        Map<Path, String> stored = previousFiles();
+        Map<String, String> alone = Map.of("regent.leader.recovery.timeout.ms", "500");
+        nodes.start(1, alone);
+        awaitFinding("previous-copy", COPIED.toString());
+        await().atMost(StoredNodes.TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(nodes.committedValues(COPIED))
+                        .isEqualTo(valuesFrom(0).subList(0, COPIED_RECORDS)));
+        nodes.stop(1);
+        assertThat(previousFiles()).isNotEmpty().isEqualTo(stored);
+
+        String steps = Guide.read("damage")
+                .block("previous-copy")
+                .replace("/var/lib/regent/data/orders-0", directory(COPIED).toString())
+                .replace("/var/lib/regent/orders-0", nodes.file(COPIED.toString()).toString());
+        assertThat(new ProcessBuilder("sh", "-ec", steps).start().waitFor()).as(steps).isZero();
+        nodes.start(1, alone);
+
         assertThat(read(COPIED, MIDDLE_SEGMENT)).isEqualTo(valuesFrom(MIDDLE_SEGMENT));
+        // The previous copy still lacks the segment for which 1.3.0 began the new one.
+        awaitFinding(COPIED + ":0-2", "--execute");
+        DiscardCommands.runPrinted(nodes.address("PLAINTEXT"));
+        assertThat(read(COPIED, 0)).isEqualTo(valuesFrom(MIDDLE_SEGMENT));
+    }
+
+    /** Waits until one line of {@code regent health} has all these parts. */
+    private void awaitFinding(String... parts) {
+        await().atMost(StoredNodes.TIMEOUT)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(Commands.run("health", "-b", nodes.address("PLAINTEXT")).output().lines())
+                        .anySatisfy(line -> assertThat(line).contains(parts)));
+    }
+
+    /** Returns the bytes of each file in the previous copy. */
+    private Map<Path, String> previousFiles() throws IOException {
+        Map<Path, String> files = new TreeMap<>();
+        for (Path file : DurableFiles.list(previousCopy())) {
+            files.put(file, Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+        return files;
     }
 
     private List<String> read(TopicPartition log, long from) {

@@ -271,7 +271,7 @@ class StoredDataIT {
     }
 
     @Test
-    void theInterruptedCopyOfTheNinthReleaseIsCompletedAndItsOutdatedBytesAndTransactionsAreKept() throws Exception {
+    void theInterruptedCopyOfTheNinthReleaseIsCompletedAndItsPreviousCopyOutdatedBytesAndTransactionsAreKept() throws Exception {
         unpack("64696b49d");
         try (StoredNodes nodes = new StoredNodes(directory)) {
             new StoredCopies(nodes).verifyNewCopy();
@@ -280,7 +280,7 @@ class StoredDataIT {
     }
 
     @Test
-    void thePreviousCopyOfTheNinthReleaseIsServedOnceItReplacesTheLog() throws Exception {
+    void thePreviousCopyOfTheNinthReleaseIsServedOnlyOnceItReplacesTheLog() throws Exception {
         unpack("64696b49d");
         try (StoredNodes nodes = new StoredNodes(directory)) {
             new StoredCopies(nodes).verifyPreviousCopy();

@@ -7,15 +7,20 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Holds this build's outcome of a row against those of the other products. Pure. */
+/** Holds this build's outcome of a row against what was written, and against the outcomes of the other products. Pure. */
 record Comparison(Row row, Map<Product, Outcome> outcomes) {
     private static final int EXTRA_WAIT_SECONDS = 35;
 
     /** Lists the rules that the row breaks. */
     List<String> violations() {
         List<String> found = new ArrayList<>();
+        if (outcomes.containsKey(Product.THIS_BUILD)) {
+            found.addAll(faultsOf("Java's consumer", ours().java()));
+            found.addAll(faultsOf("librdkafka", ours().librdkafka()));
+        }
         if (outcomes.size() < Product.values().length) {
             found.add("only " + outcomes.keySet() + " have an outcome");
         } else {
@@ -37,19 +42,42 @@ record Comparison(Row row, Map<Product, Outcome> outcomes) {
         return outcomes.get(Product.KAFKA);
     }
 
+    /**
+     * Lists how a reading differs from what was written. A consumer may lack only records that no replica keeps and a
+     * broker has given up, unless it waits before them with a finding.
+     */
+    private List<String> faultsOf(String client, Reading reading) {
+        List<String> found = new ArrayList<>();
+        if (reading.wrong() > 0) {
+            found.add("%s gets %d wrong records".formatted(client, reading.wrong()));
+        }
+        BitSet skipped = new BitSet();
+        IntStream.range(0, row.waits() ? reading.records().length() : Content.RECORDS)
+                .filter(record -> row.content().requires(record) && !reading.records().get(record))
+                .filter(record -> !ours().has(Fact.GIVEN_UP) || ours().kept().get(record))
+                .forEach(skipped::set);
+        if (!skipped.isEmpty() && !row.has(Exemption.UNNOTICED_LOSS)) {
+            found.add("%s misses %d records from %d on".formatted(client, skipped.cardinality(), skipped.nextSetBit(0)));
+        }
+        if (reading.reachedEnd() == row.waits()) {
+            found.add(client + (row.waits() ? " does not wait" : " does not reach the end"));
+        } else if (row.waits() && !ours().has(Fact.REPORTED)) {
+            found.add(client + " waits without a finding");
+        } else if (row.waits() && !ours().has(Fact.UNBLOCKED)) {
+            found.add(client + " still waits after the commands that health prints");
+        }
+        return found;
+    }
+
     private List<String> costsOf(String client, Function<Outcome, Reading> reading) {
         Reading ours = reading.apply(ours());
         Reading kafkas = reading.apply(kafkas());
-        boolean mayWait = row.has(Exemption.DIFFERENT_GAPS) || row.has(Exemption.FOLLOWER_AT_GAP);
         List<String> found = new ArrayList<>();
-        if (!mayWait && ours.amount() < kafkas.amount()) {
+        if (!row.waits() && ours.amount() < kafkas.amount()) {
             found.add("%s gets %d records instead of %d".formatted(client, ours.amount(), kafkas.amount()));
         }
-        if (!mayWait && ours.seconds() > kafkas.seconds() + EXTRA_WAIT_SECONDS) {
+        if (!row.waits() && ours.seconds() > kafkas.seconds() + EXTRA_WAIT_SECONDS) {
             found.add("%s waits %d s instead of %d s".formatted(client, ours.seconds(), kafkas.seconds()));
-        }
-        if (!row.has(Exemption.LOST_ABORT_MARKER) && ours.wrong() > kafkas.wrong()) {
-            found.add("%s gets %d wrong records instead of %d".formatted(client, ours.wrong(), kafkas.wrong()));
         }
         return found;
     }
@@ -72,6 +100,9 @@ record Comparison(Row row, Map<Product, Outcome> outcomes) {
     private List<String> losses() {
         if (row.has(Exemption.REMOVED_WHILE_OPEN)) {
             return List.of();
+        }
+        if (row.waits()) {
+            return lossOf("keeps", Outcome::kept);
         }
         return Stream.of(
                         lossOf("keeps", Outcome::kept),

@@ -40,7 +40,6 @@ record Consumers(Map<String, String> javaKeys, Map<String, String> librdkafkaKey
         keys.put("client.id", CLIENT_ID);
         keys.put("auto.offset.reset", "earliest");
         keys.put("enable.auto.commit", "false");
-        keys.put("check.crcs", "true");
         keys.put("isolation.level", topic.content() == Content.TRANSACTIONAL ? "read_committed" : "read_uncommitted");
         if (topic.content() == Content.OFFSETS) {
             keys.put("group.id", topic.group());

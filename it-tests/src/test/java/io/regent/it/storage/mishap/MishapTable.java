@@ -20,10 +20,10 @@ import static io.regent.it.storage.mishap.Edit.PUT_BACK;
 import static io.regent.it.storage.mishap.Edit.REMOVE;
 import static io.regent.it.storage.mishap.Edit.REMOVE_WITH_INDEXES;
 import static io.regent.it.storage.mishap.Edit.RENAME;
-import static io.regent.it.storage.mishap.Exemption.DIFFERENT_GAPS;
+import static io.regent.it.storage.mishap.Exemption.AWAITS_OPERATOR;
 import static io.regent.it.storage.mishap.Exemption.FOLLOWER_AT_GAP;
-import static io.regent.it.storage.mishap.Exemption.LOST_ABORT_MARKER;
 import static io.regent.it.storage.mishap.Exemption.REMOVED_WHILE_OPEN;
+import static io.regent.it.storage.mishap.Exemption.UNNOTICED_LOSS;
 import static io.regent.it.storage.mishap.Scene.ALL_STOP;
 import static io.regent.it.storage.mishap.Scene.ALL_STOP_UNDER_QUOTA;
 import static io.regent.it.storage.mishap.Scene.CONSUMERS_READ;
@@ -60,10 +60,10 @@ final class MishapTable {
             ONLY_BROKER_STOPS.row(3, PLAIN, 1, REMOVE_WITH_INDEXES.of(TWO_MIDDLE)),
             ONLY_BROKER_STOPS.row(4, FRAGMENTED, 1, REMOVE.of(FORTY)),
             ONLY_BROKER_STOPS.row(5, PLAIN, 1, EMPTY.of(MIDDLE)),
-            ONLY_BROKER_STOPS.row(6, PLAIN, 1, RENAME.of(NEWEST)),
+            ONLY_BROKER_STOPS.row(6, PLAIN, 1, RENAME.of(NEWEST)).except(UNNOTICED_LOSS),
             ONLY_BROKER_STOPS.row(7, PLAIN, 1, APPEND_NEWLINE.of(MIDDLE)),
             ONLY_BROKER_STOPS.row(8, PLAIN, 1, COPY_BACK.of(MIDDLE)),
-            ONLY_BROKER_STOPS.row(9, PLAIN, 1, COPY_BACK_DIRECTORY.step()),
+            ONLY_BROKER_STOPS.row(9, PLAIN, 1, COPY_BACK_DIRECTORY.step()).except(UNNOTICED_LOSS),
             ONLY_BROKER_STOPS.row(10, PLAIN, 1, REMOVE.of(MIDDLE).atEarlierStop(), PUT_BACK.step()),
             ONLY_BROKER_STOPS
                     .row(11, PLAIN, 1, REMOVE.of(MIDDLE).whileRunning())
@@ -75,19 +75,18 @@ final class MishapTable {
             ONLY_BROKER_STOPS.row(16, TRANSACTIONAL, 1, REMOVE.of(MIDDLE)),
             ONLY_BROKER_STOPS
                     .row(17, TRANSACTIONAL, 1, REMOVE_WITH_INDEXES.of(MIDDLE))
-                    .except(LOST_ABORT_MARKER),
+                    .except(AWAITS_OPERATOR),
             ONLY_BROKER_STOPS.row(18, OFFSETS, 1, REMOVE.of(MIDDLE)),
             ALL_STOP.row(19, PLAIN, 3, REMOVE.of(TWO_OLDEST)),
             ALL_STOP.row(20, PLAIN, 3, REMOVE.of(OLDEST).on(ALL)),
             ALL_STOP.row(21, PLAIN, 3, REMOVE.of(MIDDLE).on(ALL)),
             ALL_STOP.row(22, PLAIN, 3, EMPTY.of(MIDDLE).on(LEADER_AND_FOLLOWER)),
             ALL_STOP.row(23, PLAIN, 2, REMOVE.of(MIDDLE), REMOVE.of(OLDEST).on(FOLLOWER)),
-            ALL_STOP.row(24, PLAIN, 3, REMOVE_WITH_INDEXES.of(OLDEST)),
+            ALL_STOP.row(24, PLAIN, 3, REMOVE_WITH_INDEXES.of(OLDEST)).except(UNNOTICED_LOSS),
             ALL_STOP.row(25, PLAIN, 3, MOVE_DIRECTORY.step()),
             ALL_STOP.row(26, COMPACTED, 3, REMOVE.of(MIDDLE)),
             ALL_STOP.row(27, COMPACTED, 3, REMOVE.of(OLDEST).on(ALL)),
-            ALL_STOP.row(28, COMPACTED, 2, REMOVE.of(MIDDLE), REMOVE.of(OLDEST).on(FOLLOWER))
-                    .except(DIFFERENT_GAPS),
+            ALL_STOP.row(28, COMPACTED, 2, REMOVE.of(MIDDLE), REMOVE.of(OLDEST).on(FOLLOWER)),
             ALL_STOP.row(29, MERGED, 3, COPY_TWICE.step().on(ALL)),
             ALL_STOP.row(30, TRANSACTIONAL, 3, REMOVE.of(MIDDLE)),
             ALL_STOP.row(31, TRANSACTIONAL, 3, REMOVE.of(OLDEST).on(ALL)),
@@ -99,6 +98,7 @@ final class MishapTable {
                             REMOVE.of(MIDDLE),
                             COPY_BACK_DIRECTORY.step().on(FOLLOWER))
                     .except(FOLLOWER_AT_GAP),
+            ALL_STOP.row(63, PLAIN, 2, REMOVE_WITH_INDEXES.of(MIDDLE)),
             FOLLOWER_STOPS.row(34, PLAIN, 3, REMOVE.of(TWO_OLDEST).on(FOLLOWER)),
             FOLLOWER_STOPS.row(35, PLAIN, 3, REMOVE_WITH_INDEXES.of(MIDDLE).on(FOLLOWER)),
             FOLLOWER_STOPS.row(36, PLAIN, 3, COPY_BACK_DIRECTORY.step().on(FOLLOWER)),
@@ -118,8 +118,9 @@ final class MishapTable {
             FOLLOWER_GETS_NEW_DISK.row(49, COMPACTED, 2, REMOVE.of(OLDEST)),
             FOLLOWER_GETS_NEW_DISK.row(50, TRANSACTIONAL, 2, REMOVE.of(OLDEST)),
             FOLLOWER_GETS_NEW_DISK.row(51, TRANSACTIONAL, 2, REMOVE.of(MIDDLE)),
-            FOLLOWER_STAYS_AWAY.row(52, PLAIN, 2, REMOVE.of(MIDDLE)),
-            FOLLOWER_STAYS_AWAY.row(53, COMPACTED, 2, REMOVE.of(OLDEST)),
+            FOLLOWER_STAYS_AWAY.row(52, PLAIN, 2, REMOVE.of(MIDDLE)).except(AWAITS_OPERATOR),
+            FOLLOWER_STAYS_AWAY.row(53, COMPACTED, 2, REMOVE.of(OLDEST)).except(AWAITS_OPERATOR),
+            FOLLOWER_STAYS_AWAY.row(64, PLAIN, 2, FLIP_BIT.of(MIDDLE)).except(AWAITS_OPERATOR),
             NONE_STOPS.row(54, PLAIN, 1, REMOVE_WITH_INDEXES.of(OLDEST)),
             NONE_STOPS.row(55, PLAIN, 3, REMOVE.of(MIDDLE).on(ALL)),
             NONE_STOPS.row(56, PLAIN, 3, EMPTY.of(MIDDLE)),

@@ -83,6 +83,17 @@ final class Observation implements AutoCloseable {
         threads.close();
     }
 
+    /** Waits for the consumers, and returns the rows in which both have reached the end. */
+    List<Row> finishedRows() throws InterruptedException, ExecutionException {
+        List<Row> rows = new ArrayList<>();
+        for (Clients each : clients) {
+            if (each.java().get().reachedEnd() && each.librdkafka().get().reachedEnd()) {
+                rows.add(each.topic().row());
+            }
+        }
+        return rows;
+    }
+
     Map<Row, Outcome> outcomes() throws Exception {
         String health = product.noticesDamage() && cluster.brokers().stream().anyMatch(cluster::isRunning)
                 ? Commands.run("health", "-b", cluster.nodes().bootstrap(), "--timeout", "30s")
@@ -112,7 +123,7 @@ final class Observation implements AutoCloseable {
                         cluster.nodes().linesWith("Gave up the offsets").stream()
                                 .anyMatch(line -> line.contains(" of " + topic.edited())),
                 Fact.WHOLE, isWhole(topic));
-        Set<Fact> facts = EnumSet.allOf(Fact.class);
+        Set<Fact> facts = EnumSet.copyOf(holds.keySet());
         facts.removeIf(fact -> !holds.get(fact));
         return facts;
     }

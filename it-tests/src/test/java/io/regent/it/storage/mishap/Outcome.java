@@ -1,5 +1,6 @@
 package io.regent.it.storage.mishap;
 
+import com.google.common.collect.Sets;
 import java.util.BitSet;
 import java.util.Set;
 
@@ -20,7 +21,9 @@ record Outcome(Reading java, Reading librdkafka, BitSet kept, Set<Fact> facts) {
         /** A broker has logged that it gave up offsets of the partition. */
         GIVEN_UP,
         /** Each running replica has all required records. */
-        WHOLE
+        WHOLE,
+        /** The consumers have waited, and have reached the end after the commands that {@code regent health} prints. */
+        UNBLOCKED
     }
 
     /**
@@ -37,6 +40,15 @@ record Outcome(Reading java, Reading librdkafka, BitSet kept, Set<Fact> facts) {
         int amount() {
             return records.cardinality() + (reachedEnd ? 1 : 0);
         }
+    }
+
+    /** Whether both consumers have reached the end. */
+    boolean reachedEnd() {
+        return java.reachedEnd() && librdkafka.reachedEnd();
+    }
+
+    Outcome with(Fact fact) {
+        return new Outcome(java, librdkafka, kept, Set.copyOf(Sets.union(facts, Set.of(fact))));
     }
 
     boolean has(Fact fact) {

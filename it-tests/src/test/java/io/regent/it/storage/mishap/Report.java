@@ -12,6 +12,7 @@ final class Report {
             A cell has the readings of Java's consumer and of librdkafka, and then the records that any replica keeps.
             400+20/3 means 400 records and 20 wrong or aborted ones within 3 s. ~ never reached the end; ! saw errors.
             N no writes; E a broker ended; R reported by health; G given up; W whole on each running replica.
+            U unblocked by the commands that health prints.
             """;
 
     private Report() {}

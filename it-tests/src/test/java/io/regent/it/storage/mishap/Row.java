@@ -16,6 +16,11 @@ record Row(int number, Scene scene, Content content, int replicas, List<Step> st
         return exemption.equals(Optional.of(reason));
     }
 
+    /** Whether consumers must wait until an operator acts. */
+    boolean waits() {
+        return has(Exemption.AWAITS_OPERATOR) || has(Exemption.FOLLOWER_AT_GAP);
+    }
+
     /** Describes the row within its scene, as in {@code 2 plain x1: remove middle}. */
     String title() {
         return "%d %s x%d: %s"

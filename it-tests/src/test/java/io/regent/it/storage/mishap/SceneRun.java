@@ -4,8 +4,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Stopwatch;
 import io.regent.admin.connect.ZooKeeperView;
+import io.regent.it.fixtures.DiscardCommands;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.ReadErrors;
+import io.regent.it.storage.mishap.Outcome.Fact;
 import io.regent.it.storage.mishap.Step.Moment;
 import io.regent.local.cluster.NodeName;
 import java.io.IOException;
@@ -32,7 +34,7 @@ final class SceneRun {
     /** A scan of all topics takes a fraction of this time. */
     private static final Duration SCAN_TIME = Duration.ofSeconds(3);
 
-    /** Read errors last longer than a coordinator waits for damaged records. */
+    /** Read errors last long enough for each reader to meet them several times. */
     private static final Duration ERROR_TIME = Duration.ofSeconds(10);
 
     private final Scene scene;
@@ -101,6 +103,20 @@ final class SceneRun {
                     .filter(broker -> !FOLLOWER.contains(broker))
                     .toList());
         }
+        Map<Row, Outcome> outcomes = runClients(consumers);
+        List<RowTopic> waiting = topics.stream()
+                .filter(topic -> !outcomes.get(topic.row()).reachedEnd())
+                .toList();
+        if (product == Product.THIS_BUILD && !waiting.isEmpty()) {
+            DiscardCommands.runPrinted(cluster.nodes().bootstrap());
+            try (Observation observation = new Observation(cluster, product, consumers, waiting)) {
+                observation.finishedRows().forEach(row -> outcomes.put(row, outcomes.get(row).with(Fact.UNBLOCKED)));
+            }
+        }
+        return outcomes;
+    }
+
+    private Map<Row, Outcome> runClients(Consumers consumers) throws Exception {
         Stopwatch watch = Stopwatch.createStarted();
         try (Observation observation = new Observation(cluster, product, consumers, topics)) {
             if (hasReadErrors(topics.stream().map(RowTopic::row).toList())) {

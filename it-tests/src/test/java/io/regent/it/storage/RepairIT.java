@@ -267,11 +267,7 @@ class RepairIT {
             reader.assertWaitsAt(MIDDLE_SEGMENT, WAIT);
             assertThat(List.of(committed, fenced)).noneMatch(Future::isDone);
 
-            // A command appears some seconds after its range, so one may follow when the others have run.
-            await().atMost(ItCluster.TIMEOUT).pollInSameThread().untilAsserted(() -> {
-                DiscardCommands.runPrinted(cluster.bootstrap());
-                assertThat(health()).doesNotContain("cannot serve");
-            });
+            DiscardCommands.runPrinted(cluster.bootstrap());
 
             assertThat(reader.readToEnd()).isEqualTo(withoutMiddleSegment());
             assertThat(committed).succeedsWithin(ItCluster.TIMEOUT).isEqualTo(1L);
@@ -345,7 +341,7 @@ class RepairIT {
         await().atMost(ItCluster.TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             List<String> lines = health().lines().toList();
             for (String range : ranges) {
-                assertThat(lines).anyMatch(line -> line.contains(range) && line.contains("cannot serve"));
+                assertThat(lines).anyMatch(line -> line.contains(range) && line.contains(DiscardCommands.READERS_WAIT));
             }
         });
     }

@@ -149,7 +149,7 @@ record StoredCopies(StoredNodes nodes) {
 
         assertThat(read(COPIED, MIDDLE_SEGMENT)).isEqualTo(valuesFrom(MIDDLE_SEGMENT));
         // The previous copy still lacks the segment for which 1.3.0 began the new one.
-        awaitFinding(COPIED + ":0-2", "--execute");
+        awaitFinding(COPIED + ":0-2", DiscardCommands.READERS_WAIT);
         DiscardCommands.runPrinted(nodes.address("PLAINTEXT"));
         assertThat(read(COPIED, 0)).isEqualTo(valuesFrom(MIDDLE_SEGMENT));
     }

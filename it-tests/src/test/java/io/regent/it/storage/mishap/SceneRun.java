@@ -108,7 +108,11 @@ final class SceneRun {
                 .filter(topic -> !outcomes.get(topic.row()).reachedEnd())
                 .toList();
         if (product == Product.THIS_BUILD && !waiting.isEmpty()) {
-            DiscardCommands.runPrinted(cluster.nodes().bootstrap());
+            try {
+                DiscardCommands.runPrinted(cluster.nodes().bootstrap());
+            } catch (ConditionTimeoutException stillWaiting) {
+                // The outcomes show which rows these are.
+            }
             try (Observation observation = new Observation(cluster, product, consumers, waiting)) {
                 observation.finishedRows().forEach(row -> outcomes.put(row, outcomes.get(row).with(Fact.UNBLOCKED)));
             }

@@ -113,7 +113,7 @@ record StoredCopies(StoredNodes nodes) {
         verifyOutdatedBytes();
         nodes.stop(2);
         assertThat(read(COPIED, 0)).isEqualTo(valuesFrom(0));
-        awaitFinding("previous-copy", COPIED.toString());
+        awaitFinding("previous-copy", COPIED.topic());
         assertThat(previousFiles()).isNotEmpty().isEqualTo(stored);
     }
 
@@ -132,7 +132,7 @@ record StoredCopies(StoredNodes nodes) {
         Map<Path, String> stored = previousFiles();
         Map<String, String> alone = Map.of("regent.leader.recovery.timeout.ms", "500");
         nodes.start(1, alone);
-        awaitFinding("previous-copy", COPIED.toString());
+        awaitFinding("previous-copy", COPIED.topic());
         await().atMost(StoredNodes.TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(nodes.committedValues(COPIED))

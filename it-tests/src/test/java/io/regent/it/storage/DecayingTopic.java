@@ -8,11 +8,13 @@ import io.regent.it.fixtures.Settings;
 import io.regent.local.cluster.NodeName;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -50,20 +52,37 @@ record DecayingTopic(ItCluster cluster, String name) {
         return create(
                 cluster,
                 ItCluster.placed(name, List.of(List.of(1, 2)))
-                        .configs(Map.of("segment.bytes", segmentBytes, "cleanup.policy", cleanupPolicy)));
+                        .configs(Map.of("segment.bytes", segmentBytes, "cleanup.policy", cleanupPolicy, "delete.retention.ms", "0", "min.cleanable.dirty.ratio", "0")));
     }
 
     private static DecayingTopic create(ItCluster cluster, NewTopic topic) throws Exception {
         cluster.create(topic);
-        try (var producer = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()),
-                new StringSerializer(),
-                new StringSerializer())) {
+        try (var producer = producer(cluster)) {
             for (long offset : OFFSETS) {
                 producer.send(new ProducerRecord<>(topic.name(), "%04d".formatted(offset), valueAt(offset))).get();
             }
         }
         return new DecayingTopic(cluster, topic.name());
+    }
+
+    private static KafkaProducer<String, String> producer(ItCluster cluster) {
+        return new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrap()),
+                new StringSerializer(),
+                new StringSerializer());
+    }
+
+    /** Appends tombstones of further keys to a segmented topic, until a broker's cleaner has removed one. */
+    void awaitRemovedTombstone(int broker) {
+        Path checkpoint = dirOn(broker).resolve("tombstone-checkpoint");
+        try (var producer = producer(cluster)) {
+            await().atMost(ItCluster.TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
+                // A key of this size rolls a segment.
+                String key = UUID.randomUUID() + "x".repeat(SEGMENT_RECORDS * VALUE_BYTES * 2 / 3);
+                producer.send(new ProducerRecord<>(name, key, null)).get();
+                return Files.exists(checkpoint) && Long.parseLong(Files.readAllLines(checkpoint).get(1)) > 0;
+            });
+        }
     }
 
     private static String valueAt(long offset) {
@@ -107,7 +126,7 @@ record DecayingTopic(ItCluster cluster, String name) {
         }
     }
 
-    /** A consumer that starts at offset 0, and checks each value. One thread. */
+    /** A consumer that starts at offset 0, and checks the values of the {@link #OFFSETS}. One thread. */
     final class Reader implements AutoCloseable {
         private final TopicPartition partition = new TopicPartition(name, 0);
         private final List<Long> offsets = new ArrayList<>();
@@ -124,7 +143,7 @@ record DecayingTopic(ItCluster cluster, String name) {
 
         /** Returns all offsets that it has received. */
         List<Long> readToEnd() {
-            polling().until(this::poll, position -> position == OFFSETS.size());
+            polling().until(this::poll, position -> position >= OFFSETS.size());
             return offsets;
         }
 
@@ -140,8 +159,10 @@ record DecayingTopic(ItCluster cluster, String name) {
 
         private long poll() {
             for (var record : consumer.poll(Duration.ofMillis(100))) {
-                assertThat(record.value()).isEqualTo(valueAt(record.offset()));
-                offsets.add(record.offset());
+                if (record.offset() < OFFSETS.size()) {
+                    assertThat(record.value()).isEqualTo(valueAt(record.offset()));
+                    offsets.add(record.offset());
+                }
             }
             return consumer.position(partition);
         }

@@ -71,6 +71,7 @@ class RepairIT {
             "min.insync.replicas", "1",
             "regent.log.scan.bytes.per.second", "0",
             "controlled.shutdown.retry.backoff.ms", "100",
+            "log.cleaner.backoff.ms", "500",
             "quota.window.num", "2",
             "offsets.topic.num.partitions", "1",
             "offsets.topic.replication.factor", "2",
@@ -156,17 +157,24 @@ class RepairIT {
     }
 
     @Test
-    void aReplicaWhoseDirectoryIsRemovedIsCopiedAgain() throws Exception {
-        DecayingTopic topic = DecayingTopic.create(cluster, "copied", 2, 1);
-        topic.damage(2, 20);
-
+    void aCompactedLeaderThatCannotBeRefilledHandsOverAndIsReportedUntilItIsCopiedAgain() throws Exception {
+        DecayingTopic topic = DecayingTopic.createSegmented(cluster, "copied", "compact");
+        topic.awaitRemovedTombstone(2);
         cluster.shutDown(2);
-        Utils.delete(topic.dirOn(2).toFile());
+        cluster.shutDown(1);
+        Files.delete(topic.middleFileOn(1, ".log"));
         cluster.restore();
 
-        lead(topic, 2, 1);
         assertThat(topic.consume()).isEqualTo(DecayingTopic.OFFSETS);
-        awaitEqualFiles(topic);
+        awaitFindings("Copy the replica again", "copied-0:60-89");
+
+        cluster.shutDown(1);
+        Utils.delete(topic.dirOn(1).toFile());
+        cluster.restore();
+
+        lead(topic, 1, 2);
+        assertThat(topic.consume()).isEqualTo(DecayingTopic.OFFSETS);
+        awaitNoDamage(topic);
     }
 
     @Test
@@ -234,7 +242,7 @@ class RepairIT {
         try (Admin admin = cluster.admin();
                 var reader = topic.new Reader(Map.of())) {
             Future<Long> committed = committedOffset(admin, topic);
-            awaitProblems("late-0:60-89", OFFSETS_LOG + ":");
+            awaitFindings(DiscardCommands.READERS_WAIT, "late-0:60-89", OFFSETS_LOG + ":");
             reader.assertWaitsAt(MIDDLE_SEGMENT, WAIT);
             assertThat(committed).isNotDone();
 
@@ -263,7 +271,7 @@ class RepairIT {
             Future<Void> fenced = admin.fenceProducers(
                             List.of("later"), new FenceProducersOptions().timeoutMs(REQUEST_TIMEOUT_MS))
                     .all();
-            awaitProblems("abandoned-0:60-89", OFFSETS_LOG + ":", TRANSACTIONS_LOG + ":");
+            awaitFindings(DiscardCommands.READERS_WAIT, "abandoned-0:60-89", OFFSETS_LOG + ":", TRANSACTIONS_LOG + ":");
             reader.assertWaitsAt(MIDDLE_SEGMENT, WAIT);
             assertThat(List.of(committed, fenced)).noneMatch(Future::isDone);
 
@@ -336,12 +344,12 @@ class RepairIT {
                 .toList();
     }
 
-    /** Waits until {@code regent health} says of each of these ranges that readers wait there. */
-    private static void awaitProblems(String... ranges) {
+    /** Waits until {@code regent health} has a finding with this text for each of these ranges. */
+    private static void awaitFindings(String text, String... ranges) {
         await().atMost(ItCluster.TIMEOUT).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             List<String> lines = health().lines().toList();
             for (String range : ranges) {
-                assertThat(lines).anyMatch(line -> line.contains(range) && line.contains(DiscardCommands.READERS_WAIT));
+                assertThat(lines).anyMatch(line -> line.contains(range) && line.contains(text));
             }
         });
     }

@@ -52,14 +52,23 @@ record DecayingTopic(ItCluster cluster, String name) {
         return create(
                 cluster,
                 ItCluster.placed(name, List.of(List.of(1, 2)))
-                        .configs(Map.of("segment.bytes", segmentBytes, "cleanup.policy", cleanupPolicy, "delete.retention.ms", "0", "min.cleanable.dirty.ratio", "0")));
+                        .configs(Map.of(
+                                "segment.bytes",
+                                segmentBytes,
+                                "cleanup.policy",
+                                cleanupPolicy,
+                                "delete.retention.ms",
+                                "0",
+                                "min.cleanable.dirty.ratio",
+                                "0")));
     }
 
     private static DecayingTopic create(ItCluster cluster, NewTopic topic) throws Exception {
         cluster.create(topic);
         try (var producer = producer(cluster)) {
             for (long offset : OFFSETS) {
-                producer.send(new ProducerRecord<>(topic.name(), "%04d".formatted(offset), valueAt(offset))).get();
+                producer.send(new ProducerRecord<>(topic.name(), "%04d".formatted(offset), valueAt(offset)))
+                        .get();
             }
         }
         return new DecayingTopic(cluster, topic.name());
@@ -76,12 +85,15 @@ record DecayingTopic(ItCluster cluster, String name) {
     void awaitRemovedTombstone(int broker) {
         Path checkpoint = dirOn(broker).resolve("tombstone-checkpoint");
         try (var producer = producer(cluster)) {
-            await().atMost(ItCluster.TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
-                // A key of this size rolls a segment.
-                String key = UUID.randomUUID() + "x".repeat(SEGMENT_RECORDS * VALUE_BYTES * 2 / 3);
-                producer.send(new ProducerRecord<>(name, key, null)).get();
-                return Files.exists(checkpoint) && Long.parseLong(Files.readAllLines(checkpoint).get(1)) > 0;
-            });
+            await().atMost(ItCluster.TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> {
+                        // A key of this size rolls a segment.
+                        String key = UUID.randomUUID() + "x".repeat(SEGMENT_RECORDS * VALUE_BYTES * 2 / 3);
+                        producer.send(new ProducerRecord<>(name, key, null)).get();
+                        return Files.exists(checkpoint)
+                                && Long.parseLong(Files.readAllLines(checkpoint).get(1)) > 0;
+                    });
         }
     }
 
@@ -154,7 +166,9 @@ record DecayingTopic(ItCluster cluster, String name) {
         }
 
         private static ConditionFactory polling() {
-            return await().atMost(ItCluster.TIMEOUT).pollInterval(Duration.ofMillis(1)).pollInSameThread();
+            return await().atMost(ItCluster.TIMEOUT)
+                    .pollInterval(Duration.ofMillis(1))
+                    .pollInSameThread();
         }
 
         private long poll() {

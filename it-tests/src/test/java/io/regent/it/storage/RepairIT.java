@@ -100,7 +100,8 @@ class RepairIT {
         for (int broker : List.of(1, 2)) {
             cluster.configure(
                     broker,
-                    "listeners=PLAINTEXT://127.0.0.1:" + cluster.portOf(broker) + ",SSL://127.0.0.1:" + TestPorts.next());
+                    "listeners=PLAINTEXT://127.0.0.1:" + cluster.portOf(broker) + ",SSL://127.0.0.1:"
+                            + TestPorts.next());
         }
         cluster.restore();
         // Once topics have an ACL, the brokers have no other permission on them.
@@ -283,7 +284,14 @@ class RepairIT {
         }
         awaitNoDamage(topic);
         // The broker's own value would hide the value for all brokers, which another test sets.
-        Commands.run("config", "delete", "--broker=1", "regent.log.discard.ranges", "--execute", "-b", cluster.bootstrap())
+        Commands.run(
+                        "config",
+                        "delete",
+                        "--broker=1",
+                        "regent.log.discard.ranges",
+                        "--execute",
+                        "-b",
+                        cluster.bootstrap())
                 .succeeded();
     }
 
@@ -311,7 +319,8 @@ class RepairIT {
         return admin.listConsumerGroupOffsets(
                         topic.name(), new ListConsumerGroupOffsetsOptions().timeoutMs(REQUEST_TIMEOUT_MS))
                 .partitionsToOffsetAndMetadata()
-                .thenApply(offsets -> offsets.get(new TopicPartition(topic.name(), 0)).offset());
+                .thenApply(offsets ->
+                        offsets.get(new TopicPartition(topic.name(), 0)).offset());
     }
 
     /**
@@ -330,7 +339,10 @@ class RepairIT {
             for (Path file : DurableFiles.list(dir)) {
                 String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
                 if (bytes.contains(markOf(topic))) {
-                    Files.writeString(file, bytes.replace(markOf(topic), "d" + markOf(topic).substring(1)), StandardCharsets.ISO_8859_1);
+                    Files.writeString(
+                            file,
+                            bytes.replace(markOf(topic), "d" + markOf(topic).substring(1)),
+                            StandardCharsets.ISO_8859_1);
                 }
             }
         }

@@ -119,7 +119,10 @@ record StoredCopies(StoredNodes nodes) {
 
     private boolean hasTwoInSyncReplicas() throws Exception {
         try (Admin admin = nodes.admin()) {
-            var topic = admin.describeTopics(List.of(COPIED.topic())).allTopicNames().get().get(COPIED.topic());
+            var topic = admin.describeTopics(List.of(COPIED.topic()))
+                    .allTopicNames()
+                    .get()
+                    .get(COPIED.topic());
             return topic.partitions().getFirst().isr().size() == 2;
         }
     }
@@ -143,8 +146,12 @@ record StoredCopies(StoredNodes nodes) {
         String steps = Guide.read("damage")
                 .block("previous-copy")
                 .replace("/var/lib/regent/data/orders-0", directory(COPIED).toString())
-                .replace("/var/lib/regent/orders-0", nodes.file(COPIED.toString()).toString());
-        assertThat(new ProcessBuilder("sh", "-ec", steps).start().waitFor()).as(steps).isZero();
+                .replace(
+                        "/var/lib/regent/orders-0",
+                        nodes.file(COPIED.toString()).toString());
+        assertThat(new ProcessBuilder("sh", "-ec", steps).start().waitFor())
+                .as(steps)
+                .isZero();
         nodes.start(1, alone);
 
         assertThat(read(COPIED, MIDDLE_SEGMENT)).isEqualTo(valuesFrom(MIDDLE_SEGMENT));
@@ -158,7 +165,9 @@ record StoredCopies(StoredNodes nodes) {
     private void awaitFinding(String... parts) {
         await().atMost(StoredNodes.TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
-                .untilAsserted(() -> assertThat(Commands.run("health", "-b", nodes.address("PLAINTEXT")).output().lines())
+                .untilAsserted(() -> assertThat(Commands.run("health", "-b", nodes.address("PLAINTEXT"))
+                                .output()
+                                .lines())
                         .anySatisfy(line -> assertThat(line).contains(parts)));
     }
 

@@ -271,7 +271,8 @@ class StoredDataIT {
     }
 
     @Test
-    void theInterruptedCopyOfTheNinthReleaseIsCompletedAndItsPreviousCopyOutdatedBytesAndTransactionsAreKept() throws Exception {
+    void theInterruptedCopyOfTheNinthReleaseIsCompletedAndItsPreviousCopyOutdatedBytesAndTransactionsAreKept()
+            throws Exception {
         unpack("64696b49d");
         try (StoredNodes nodes = new StoredNodes(directory)) {
             new StoredCopies(nodes).verifyNewCopy();

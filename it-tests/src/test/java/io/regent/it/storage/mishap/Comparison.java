@@ -10,7 +10,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Holds this build's outcome of a row against what was written, and against the outcomes of the other products. Pure. */
+/**
+ * Holds this build's outcome of a row against what was written, and against the outcomes of the other products. Pure.
+ */
 record Comparison(Row row, Map<Product, Outcome> outcomes) {
     private static final int EXTRA_WAIT_SECONDS = 35;
 
@@ -53,11 +55,13 @@ record Comparison(Row row, Map<Product, Outcome> outcomes) {
         }
         BitSet skipped = new BitSet();
         IntStream.range(0, row.waits() ? reading.records().length() : Content.RECORDS)
-                .filter(record -> row.content().requires(record) && !reading.records().get(record))
+                .filter(record ->
+                        row.content().requires(record) && !reading.records().get(record))
                 .filter(record -> !ours().has(Fact.GIVEN_UP) || ours().kept().get(record))
                 .forEach(skipped::set);
         if (!skipped.isEmpty() && !row.has(Exemption.UNNOTICED_LOSS)) {
-            found.add("%s misses %d records from %d on".formatted(client, skipped.cardinality(), skipped.nextSetBit(0)));
+            found.add(
+                    "%s misses %d records from %d on".formatted(client, skipped.cardinality(), skipped.nextSetBit(0)));
         }
         if (reading.reachedEnd() == row.waits()) {
             found.add(client + (row.waits() ? " does not wait" : " does not reach the end"));

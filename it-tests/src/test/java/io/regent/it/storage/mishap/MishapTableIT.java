@@ -38,13 +38,14 @@ import org.slf4j.LoggerFactory;
  * earlier run. {@code -Dmishaps.rows=2,13,all_stop} selects rows by their numbers or scenes.
  *
  * <p>Files are removed, emptied, copied back, moved or edited, or cannot be read for some seconds. Java's consumer and
- * librdkafka read each row. On this build they must get exactly what was written, except for records that no replica has
- * and a broker has given up. They must get no less than on Kafka, and wait at most 35 s longer. In the rows that need an
- * operator, they must wait with a finding instead, until the commands that {@code regent health} prints have run. The
- * other exemptions are limits that docs/reference/guarantees.md names.
+ * librdkafka read each row. On this build they must get exactly what was written, except for records that no replica
+ * has and a broker has given up. They must get no less than on Kafka, and wait at most 35 s longer. In the rows that
+ * need an operator, they must wait with a finding instead, until the commands that {@code regent health} prints have
+ * run. The other exemptions are limits that docs/reference/guarantees.md names.
  *
- * <p>No row may lose a record that the last release keeps, or hide a gap that the last release reports. Each system takes
- * about four minutes. {@code it-tests/target/mishaps} keeps the outcomes, the printed table and the brokers' logs.
+ * <p>No row may lose a record that the last release keeps, or hide a gap that the last release reports. Each system
+ * takes about four minutes. {@code it-tests/target/mishaps} keeps the outcomes, the printed table and the brokers'
+ * logs.
  */
 @Tag("long")
 @Tag("alone")

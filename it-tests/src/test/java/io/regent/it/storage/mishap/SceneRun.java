@@ -114,7 +114,9 @@ final class SceneRun {
                 // The outcomes show which rows these are.
             }
             try (Observation observation = new Observation(cluster, product, consumers, waiting)) {
-                observation.finishedRows().forEach(row -> outcomes.put(row, outcomes.get(row).with(Fact.UNBLOCKED)));
+                observation
+                        .finishedRows()
+                        .forEach(row -> outcomes.put(row, outcomes.get(row).with(Fact.UNBLOCKED)));
             }
         }
         return outcomes;

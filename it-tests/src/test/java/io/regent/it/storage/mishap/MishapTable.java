@@ -124,7 +124,7 @@ final class MishapTable {
             NONE_STOPS.row(54, PLAIN, 1, REMOVE_WITH_INDEXES.of(OLDEST)),
             NONE_STOPS.row(55, PLAIN, 3, REMOVE.of(MIDDLE).on(ALL)),
             NONE_STOPS.row(56, PLAIN, 3, EMPTY.of(MIDDLE)),
-            NONE_STOPS.row(57, PLAIN, 1, COPY_BACK.of(MIDDLE)),
+            NONE_STOPS.row(57, PLAIN, 1, COPY_BACK.of(MIDDLE)).except(AWAITS_OPERATOR),
             SCAN_READS.row(58, PLAIN, 1, FAIL_READS.of(EVERY)),
             SCAN_READS.row(59, TRANSACTIONAL, 1, FAIL_READS.of(MIDDLE)),
             CONSUMERS_READ.row(60, PLAIN, 1, FAIL_READS.of(EVERY)),

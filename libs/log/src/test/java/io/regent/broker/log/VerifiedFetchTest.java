@@ -109,7 +109,7 @@ class VerifiedFetchTest {
         own.add(pair(24, 5, 100));
         LogSlice old = read(22, 1);
         LogSlice recent = read(24, 1);
-        boolean unused = Blocking.takeAnnouncement();
+        var _ = Blocking.takeAnnouncement();
 
         assertThat(recent.verified()).isSameAs(recent);
         assertThat(Blocking.takeAnnouncement()).isFalse();

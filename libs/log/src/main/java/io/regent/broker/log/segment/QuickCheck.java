@@ -71,7 +71,7 @@ public record QuickCheck(OffsetLookup lookup, boolean allowsGaps, LongFunction<O
             if (size <= bytes.limit() - index) {
                 checksum.update(covered.limit(index + size).position(index + COVERED_AT));
             } else {
-                long unused = file.checksum(checksum, at + COVERED_AT, at + size);
+                var _ = file.checksum(checksum, at + COVERED_AT, at + size);
             }
             if (stored != (int) checksum.getValue()
                     || ((at == position || epoch != knownEpoch)

@@ -66,7 +66,7 @@ class HiddenAbortsTest {
     }
 
     private void remove(String suffixes) throws IOException {
-        for (String suffix : suffixes.split(" ")) {
+        for (String suffix : suffixes.split(" ", -1)) {
             Files.deleteIfExists(own.fixture.dir.toPath().resolve("%020d.%s".formatted(4, suffix)));
         }
         own.restart();

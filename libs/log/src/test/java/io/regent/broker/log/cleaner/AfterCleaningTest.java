@@ -204,7 +204,7 @@ class AfterCleaningTest {
     /** Appends a batch for each {@code key=value}. One without a value is a tombstone. */
     private void write(String... pairs) {
         for (String pair : pairs) {
-            String[] parts = pair.split("=");
+            String[] parts = pair.split("=", -1);
             var batch = LogFixture.batch(LogFixture.record(parts[0], parts.length > 1 ? parts[1] : null));
             log().appendAsLeader(batch, epoch, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
         }

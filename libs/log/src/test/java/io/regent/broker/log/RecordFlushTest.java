@@ -55,7 +55,7 @@ class RecordFlushTest {
     void aBusyLogIsFlushedWithoutTheScheduler() {
         String value = "x".repeat(1_000_000);
 
-        IntStream.range(0, 60).forEach(i -> append(log, value));
+        IntStream.range(0, 80).forEach(i -> append(log, value));
 
         await().until(() -> log.flushedRecordsEnd().messageOffset > 0);
     }

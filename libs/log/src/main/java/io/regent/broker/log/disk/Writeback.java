@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * is left to the kernel. So a quiet log costs nothing, and thousands of slow logs cause no flood of small flushes.
  */
 public final class Writeback {
-    /** A disk of 125 MB/s writes this in 0.4 s. */
-    static final long MAX_DIRTY_BYTES = 48L << 20;
+    /** A disk of 125 MB/s writes this in half a second. A lower limit needs more flushes, which cost CPU time. */
+    static final long MAX_DIRTY_BYTES = 64L << 20;
 
     /** Below this size, a flush takes longer for the file system's journal than for the records. */
     static final long MIN_FLUSH_BYTES = 256L << 10;

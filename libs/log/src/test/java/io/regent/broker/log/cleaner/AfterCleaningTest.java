@@ -205,7 +205,7 @@ class AfterCleaningTest {
     private void write(String... pairs) {
         for (String pair : pairs) {
             String[] parts = pair.split("=", -1);
-            var batch = LogFixture.batch(LogFixture.record(parts[0], parts.length > 1 ? parts[1] : null));
+            var batch = LogFixture.batch(LogFixture.record(parts[0], parts[1].isEmpty() ? null : parts[1]));
             log().appendAsLeader(batch, epoch, AppendOrigin.CLIENT, VerificationGuard.SENTINEL);
         }
     }

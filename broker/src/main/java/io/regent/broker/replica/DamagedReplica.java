@@ -33,7 +33,8 @@ public record DamagedReplica(int brokerId, TopicPartition partition, List<String
     static List<String> offsetsOf(LogDamage damage) {
         return Stream.concat(
                         damage.ranges().stream().limit(MAX_NAMED).map(DamagedRange::offsets),
-                        damage.doubtfulTransactions().stream().mapToObj(first -> first + "-end"))
+                        damage.doubt().map(LogDamage.Doubt::offsets).stream())
+                .distinct()
                 .toList();
     }
 

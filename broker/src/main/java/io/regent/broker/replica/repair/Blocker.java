@@ -18,6 +18,8 @@ enum Blocker {
     UNFIT,
     /** The replica has not responded, or is outside the ISR. */
     AWAITED,
+    /** The replica can read only some of these records. */
+    PARTIAL,
     /** The replica cannot read these records either. */
     LACKING;
 
@@ -53,11 +55,15 @@ enum Blocker {
                 "broker " + brokers.getFirst() + " denies it access; grant the brokers' principal READ on the topic";
             case UNFIT ->
                 "the records of broker " + brokers.getFirst()
-                        + " do not fit into this log; see \"Copy the replica again\" in docs/guide/damage.md";
+                        + " do not fit into this log; see \"Copy the replica again\" in docs/guide/damage.md"
+                        + ", and keep the old directory, which may have the last copy of other records";
             case AWAITED ->
                 "it waits for the brokers " + brokers
                         + ", which may have the records; if they never supply them, discard the records with: "
                         + discard;
+            case PARTIAL ->
+                "the brokers " + brokers + " have only some of the records, perhaps their last copy; save the"
+                        + " partition's directory there, and then discard the whole range here with: " + discard;
             case LACKING -> "no replica can supply the records; to discard them, run: " + discard;
         };
         return BLOCKED.of(brokerId, named, remedy);

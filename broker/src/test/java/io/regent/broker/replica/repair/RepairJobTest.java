@@ -8,6 +8,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.regent.broker.log.FailingReads;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.RepairableLog;
+import io.regent.broker.log.repair.RangeDiscard;
 import io.regent.broker.log.repair.RangeRepair;
 import io.regent.broker.log.segment.DamagedRange;
 import io.regent.broker.replica.OffsetTags;
@@ -15,6 +16,8 @@ import io.regent.broker.replica.control.TestBroker;
 import io.regent.common.HealthFinding;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,7 +140,7 @@ class RepairJobTest {
         assertThat(lastingFinding()).contains("no replica can supply").endsWith(command);
         assertThat(lastingFinding(NOT_READY, DENYING)).endsWith("grant the brokers' principal READ on the topic");
         assertThat(lastingFinding(DAMAGED, (offset, maxBytes) -> RepairableLog.pair(offset, 5, 9)))
-                .contains("broker 1", "Copy the replica again");
+                .contains("broker 1", "Copy the replica again", "keep the old directory", "last copy");
 
         run(RepairJob.LASTING_ROUNDS, List.of(), sound);
         assertThat(finding).isEmpty();
@@ -161,6 +164,67 @@ class RepairJobTest {
         own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});
 
         assertThat(lastingFinding(sound)).contains("keeps trying").doesNotContain("discard");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 10, true", "10, 22, true", "0, 20, false"})
+    void aReplicaWithSomeOfTheRecordsIsToBeSavedBeforeADiscard(long first, long end, boolean hasSome)
+            throws IOException {
+        loseFrom(0);
+        RangeRepair.Source partial = (offset, maxBytes) -> missing(first, end).fetch(offset, 1);
+
+        String advice = lastingFinding(partial, DAMAGED);
+
+        assertThat(advice)
+                .contains(hasSome ? "the brokers [0] have only some of the records" : "no replica can supply")
+                .endsWith("ranges=orders-0:0-19 --execute");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10, 10", "3000000, 5, 1", "3000000, 10, 2"})
+    void aRefusedRepairIsRepeatedLessOftenTheMoreItHasFetched(int valueBytes, int rounds, int attempts)
+            throws IOException {
+        own.flip(6, 40);
+        List<Long> fetched = new ArrayList<>();
+
+        run(rounds, List.of(), (offset, maxBytes) -> {
+            fetched.add(offset);
+            return RepairableLog.pair(offset, 4, valueBytes);
+        });
+
+        assertThat(fetched).hasSize(attempts);
+        assertThat(finding.orElse("").contains("do not fit")).isEqualTo(rounds >= RepairJob.LASTING_ROUNDS);
+    }
+
+    @Test
+    void aSourceThatCannotReadAnOffsetIsAskedOnlyForThatUntilItCan() throws IOException {
+        loseFrom(0);
+        List<Long> fetched = new ArrayList<>();
+
+        run(5, List.of(), (offset, maxBytes) -> {
+            fetched.add(offset);
+            return (offset == 10 && Collections.frequency(fetched, 10L) < 5 ? DAMAGED : sound).fetch(offset, 1);
+        });
+
+        assertThat(fetched).filteredOn(offset -> offset == 8).hasSize(2);
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(24);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, or compaction left the gap", "true, Their records are lost on this broker"})
+    void onlyAnOperatorsDiscardIsLoggedAsALoss(boolean isNamed, String ending) throws IOException {
+        var discards = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(RangeDiscard.class);
+        loseFrom(0);
+        discards.setLevel(Level.WARN);
+        discards.addAppender(warnings);
+        try {
+            run(1, isNamed ? own.findDamage() : List.of());
+        } finally {
+            discards.detachAppender(warnings);
+            discards.setLevel(null);
+        }
+
+        assertThat(warnings.list).singleElement().asString().endsWith(ending);
     }
 
     private String lastingFinding(RangeRepair.Source... sources) {

@@ -65,10 +65,8 @@ final class DamageUpkeep {
         if (!notes.equals(stored) && store.space().tryWrite(() -> notes.writeTo(store.dir()))) {
             stored = notes;
         }
-        notes.doubtfulTransactions().ifPresent(from -> {
-            if (!damage.hasLostRecordsFrom(from)) {
-                damage.addScanRequest(from, Long.MAX_VALUE);
-            }
-        });
+        damage.doubt()
+                .filter(doubt -> !damage.hasLostRecordsFrom(doubt.firstOffset()))
+                .ifPresent(doubt -> damage.addScanRequest(doubt.firstOffset(), doubt.endOffset()));
     }
 }

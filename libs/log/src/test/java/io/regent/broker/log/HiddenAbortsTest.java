@@ -118,6 +118,62 @@ class HiddenAbortsTest {
         assertThat(own.log().damage().isSound()).isTrue();
     }
 
+    private void refillAborts() throws IOException {
+        addSpanning(ControlRecordType.ABORT);
+        addSegment(pair(9, 5, 10));
+        remove("log txnindex");
+        refill();
+    }
+
+    @Test
+    void nobodyWaitsBehindARefilledSegment() throws IOException {
+        refillAborts();
+
+        assertWaits(6);
+        assertReads(7, 7L);
+        assertThat(own.log().damage().doubt().map(LogDamage.Doubt::offsets)).hasValue("2-6");
+    }
+
+    @Test
+    void aDoubtLastsUntilAScanHasSeenTheMarkersOfItsTransactions() {
+        addSpanning(ControlRecordType.ABORT);
+        assertThat(own.log().doubtTransactionsDurably(2, 4)).isTrue();
+
+        LogScrubber.run(own.log(), 0, 2, bytes -> {});
+        assertWaits(2);
+
+        LogScrubber.run(own.log(), 2, 4, bytes -> {});
+        assertKnowsAbort();
+    }
+
+    @Test
+    void theWaitAfterARefillEndsWithoutAScanOfLaterSegments() throws IOException {
+        refillAborts();
+        LogScrubber.run(own.log(), 0, 2, bytes -> {});
+        assertWaits(2);
+
+        LogScrubber.run(own.log(), 2, 7, bytes -> {});
+
+        assertKnowsAbort();
+        assertThat(own.log().damage().isSound()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anotherDoubtOrARestartExtendsTheWaitToTheLogEnd(boolean restarts) throws IOException {
+        refillAborts();
+        if (restarts) {
+            own.restart();
+        } else {
+            own.log().damage().doubtTransactionsFrom(5);
+        }
+
+        LogScrubber.run(own.log(), 2, 7, bytes -> {});
+
+        assertWaits(2);
+        assertWaits(9);
+    }
+
     @Test
     void nobodyWaitsBeforeASegmentWhoseTransactionIndexRemains() throws IOException {
         addSpanning(ControlRecordType.ABORT);

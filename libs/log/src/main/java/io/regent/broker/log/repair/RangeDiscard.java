@@ -83,10 +83,12 @@ public final class RangeDiscard {
         log.flush();
         new RangeDiscard(log, site, lost, decider).replace(segment);
         lost.forEach(each -> LOG.warn(
-                "Gave up the offsets {} of {}. Their records are lost on this broker{}",
+                "Gave up the offsets {} of {}. {}",
                 each.offsets(),
                 log.topicPartition(),
-                decider == Decider.BROKER ? ", and no other replica has any of them" : ""));
+                decider == Decider.BROKER
+                        ? "No replica has a record there: either a file was removed, or compaction left the gap"
+                        : "Their records are lost on this broker"));
         log.damage().requestScan(segment.baseOffset(), site.extent.endOffset());
     }
 

@@ -200,6 +200,25 @@ class RangeRepairTest {
     }
 
     @Test
+    void aRefillThatTombstonesForbidIsRefusedAfterTheFirstFetch() throws IOException {
+        loseCompactedEnd(-1, -1);
+        Iterator<MemoryRecords> responses = List.of(other.fetch(6, 1)).iterator();
+
+        assertRefused((offset, bytes) -> responses.next(), "tombstones");
+    }
+
+    @Test
+    void compactedBatchesOfTheSameLengthNeedNoWordAboutTombstones() throws IOException {
+        own = reopenCompacted();
+        fillBoth(10);
+        own.flip(18, CHECKED_BYTE);
+
+        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other::fetch, () -> {});
+
+        assertThat(own.findDamage()).isEmpty();
+    }
+
+    @Test
     void aRefillThatHasFoundNoRoomOrWasInterruptedSucceedsLater() throws IOException {
         loseCompactedEnd(-1, 18);
         own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});

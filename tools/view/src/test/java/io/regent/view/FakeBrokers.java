@@ -1,12 +1,15 @@
 package io.regent.view;
 
 import io.regent.broker.api.report.ClientsTag;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.api.report.VersionTag;
 import io.regent.broker.cluster.insight.BrokerAccess;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.TopicMetadata;
+import io.regent.broker.network.Access;
 import io.regent.broker.network.usage.ClientReport;
 import io.regent.broker.protocol.RawRequest;
+import io.regent.common.HealthFinding;
 import io.regent.kafka4.common.message.StreamsGroupDescribeResponseData;
 import io.regent.kafka4.common.protocol.MessageUtil;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.Node;
@@ -56,7 +60,6 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -83,9 +86,7 @@ import org.apache.kafka.common.utils.Utils;
 public final class FakeBrokers implements BrokerAccess {
     public static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
     public static final long DISK_BYTES = 1_000_000_000;
-    private static final int TAG_OF_OBSTACLES = 20_001;
-    private static final int TAG_OF_WARNINGS = 20_003;
-    private static final int TAG_OF_PAGE = 20_006;
+    static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
 
     /** A partition's log, the same on each replica. */
     public record Log(long start, long end, long bytes) {}
@@ -278,15 +279,17 @@ public final class FakeBrokers implements BrokerAccess {
 
     private ApiVersionsResponse health(int broker) {
         ApiVersionsResponseData response = new ApiVersionsResponseData();
-        String warning = warnings.get(broker);
-        if (warning != null) {
-            response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_WARNINGS, Utils.utf8(warning)));
-        }
-        if (pages.containsKey(broker)) {
-            response.unknownTaggedFields().add(new RawTaggedField(TAG_OF_PAGE, Utils.utf8(pages.get(broker))));
+        if (warnings.containsKey(broker) || pages.containsKey(broker) || versions.containsKey(broker)) {
+            HealthReport.NONE
+                    .with(
+                            List.of(),
+                            Stream.ofNullable(warnings.get(broker))
+                                    .map(SAMPLE::of)
+                                    .toList())
+                    .withPage(Optional.ofNullable(pages.get(broker)))
+                    .addTo(response, new Access(Optional.empty(), null));
         }
         if (versions.containsKey(broker)) {
-            response.unknownTaggedFields().addFirst(new RawTaggedField(TAG_OF_OBSTACLES, new byte[0]));
             VersionTag.addTo(response, versions.get(broker));
         }
         return new ApiVersionsResponse(response);

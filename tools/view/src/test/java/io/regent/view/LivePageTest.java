@@ -1,5 +1,6 @@
 package io.regent.view;
 
+import static io.regent.view.FakeBrokers.SAMPLE;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +9,6 @@ import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
-import io.regent.common.HealthFinding;
 import io.regent.controller.status.PastTerm;
 import io.regent.metadata.Finding;
 import io.regent.metadata.ForeignRate;
@@ -51,7 +51,6 @@ import org.openqa.selenium.interactions.Actions;
 /** The live page in Chromium, over a cluster that the test plays. */
 @Tag("thorough")
 class LivePageTest {
-    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 

@@ -1,5 +1,6 @@
 package io.regent.view;
 
+import static io.regent.view.FakeBrokers.SAMPLE;
 import static io.regent.view.FakeCluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +11,6 @@ import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.insight.AdminEndpoint;
 import io.regent.broker.cluster.insight.BrokerInsight.Reassignment;
 import io.regent.broker.txn.OpenTransaction;
-import io.regent.common.HealthFinding;
 import io.regent.controller.status.PastTerm;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Incident.Stage;
@@ -45,7 +45,6 @@ import org.junit.jupiter.api.Test;
  * A script that was written for a released commit finds every HTTP route, and every field of the JSON with its type.
  */
 class PromisedRoutesTest {
-    private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final List<String> JSON_ROUTES = List.of(
             "/cluster",

@@ -12,7 +12,6 @@ import io.regent.zk.server.ZkServerSecurity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -115,10 +114,10 @@ final class SecuredZooKeeper implements AutoCloseable {
             for (String child : client.getChildren().forPath(path)) {
                 acls.putAll(acls(client, path + "/" + child));
             }
-            return Collections.unmodifiableMap(acls);
         } catch (KeeperException.NoNodeException deletedMeanwhile) {
-            return Map.of();
+            acls.clear();
         }
+        return acls;
     }
 
     /** Stops the server, and waits until another one can listen on its port. */

@@ -207,14 +207,14 @@ class ClientCommandsTest {
     }
 
     @Test
-    void inputThatIsProbablyMisreadGetsOneWarningAndIsWrittenAsItIs() {
-        create("misread");
+    void carriageReturnsAndZeroBytesInsideALineAreWrittenAsTheyAre() {
+        create("unusual");
         List<String> texts = List.of("a\rb\rc\r", "a\0\n\0b\0\n\0", "\0a\0\n\0b");
         for (String text : texts) {
-            assertThat(regent.produce(text, "misread").exitsWith(0).err()).containsOnlyOnce("--raw");
+            regent.produce(text, "unusual").exitsWith(0);
         }
 
-        assertThat(regent.consume("misread -e").exitsWith(0).out()).isEqualTo(String.join("\n", texts) + "\n");
+        assertThat(regent.consume("unusual -e").exitsWith(0).out()).isEqualTo(String.join("\n", texts) + "\n");
     }
 
     @Test

@@ -213,7 +213,7 @@ class RangeRepairTest {
         fillBoth(10);
         own.flip(18, CHECKED_BYTE);
 
-        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other::fetch, () -> {});
+        RangeRepair.attempt(own.log(), own.findDamage().getFirst(), other, () -> {});
 
         assertThat(own.findDamage()).isEmpty();
     }

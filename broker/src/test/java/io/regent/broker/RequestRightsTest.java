@@ -344,7 +344,9 @@ class RequestRightsTest {
     void clusterActionLetsARepairReadButNoConsumer() throws Exception {
         for (ApiKeys key : List.of(ApiKeys.FETCH, ApiKeys.LIST_OFFSETS)) {
             int version = key == ApiKeys.FETCH ? 12 : 7;
-            AbstractRequest repair = existing.with("replica_id", -2).of(key, version);
+            AbstractRequest repair = existing.with("replica_id", -2)
+                    .with("current_leader_epoch", 0)
+                    .of(key, version);
             grant();
             assertThat(errorsOf(repair)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
 
@@ -354,6 +356,16 @@ class RequestRightsTest {
             assertThat(errorsOf(existing.with("replica_id", -1).of(key, version)))
                     .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
         }
+    }
+
+    @Test
+    void clusterActionDoesNotListOffsetsForARequestWithoutLeaderEpochs() throws Exception {
+        grant(onCluster(CLUSTER_ACTION));
+
+        assertThat(errorsOf(existing.with("replica_id", -2)
+                        .with("current_leader_epoch", -1)
+                        .of(ApiKeys.LIST_OFFSETS, 7)))
+                .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
     }
 
     @Test

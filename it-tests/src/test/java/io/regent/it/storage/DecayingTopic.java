@@ -3,6 +3,7 @@ package io.regent.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.log.tail.RecentAppends;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.Settings;
 import io.regent.local.cluster.NodeName;
@@ -114,8 +115,11 @@ record DecayingTopic(ItCluster cluster, String name) {
         return dirOn(broker).resolve(LogFileUtils.filenamePrefixFromOffset(MIDDLE_SEGMENT) + suffix);
     }
 
-    /** Changes a byte in the middle of a record's value. */
+    /** Changes a byte in the middle of a record's value, once a fetch no longer takes the record from memory. */
     void damage(int broker, long offset) throws IOException {
+        long writtenMs = Files.getLastModifiedTime(segmentOn(broker)).toMillis();
+        await().atMost(ItCluster.TIMEOUT)
+                .until(() -> System.currentTimeMillis() > writtenMs + 2 * RecentAppends.RECENT_MS);
         try (RandomAccessFile file = new RandomAccessFile(segmentOn(broker).toFile(), "rw")) {
             file.seek(file.length() / OFFSETS.size() * offset + VALUE_BYTES / 2);
             file.write('x');

@@ -127,9 +127,6 @@ class RepairIT {
         DecayingTopic topic = DecayingTopic.create(cluster, "flipped", 1, 2);
         topic.damage(1, 120);
 
-        // A fetch does not verify the records of the last second.
-        Thread.sleep(Duration.ofSeconds(2));
-
         assertThat(topic.consumeOnce(Map.of("check.crcs", "false"))).isEqualTo(DecayingTopic.OFFSETS);
 
         awaitEqualFiles(topic);

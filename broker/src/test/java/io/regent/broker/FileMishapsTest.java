@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -112,6 +113,8 @@ class FileMishapsTest {
     void replicasThatStopTogetherLoseOnlyWhatNoneOfThemHas() throws Exception {
         List<MishapTopic> rows = new ArrayList<>(List.of(
                 row("leader-oldest-two", PLAIN, on -> on.remove(1, 0, 1)),
+                row("leader-oldest-indexes", PLAIN, on -> on.removeWithIndexes(1, 0)),
+                row("leader-oldest-compacted", COMPACTED, on -> on.removeWithIndexes(1, 0)),
                 row("all-oldest", PLAIN, on -> on.remove(1, 0).remove(2, 0), 0),
                 row("all-compacted", COMPACTED, on -> on.remove(1, 0, 1).remove(2, 0, 1), 0, 1),
                 row("all-transactional", TRANSACTIONAL, on -> on.remove(1, 0).remove(2, 0), 0),
@@ -137,6 +140,22 @@ class FileMishapsTest {
         brokers.get(1).shutdown();
         assertRemainingRecords(
                 rows.stream().filter(row -> row.replicas().contains(2)).toList(), 2);
+    }
+
+    @Test
+    void theOnlyReplicaGivesNoNewRecordTheOffsetOfALostOne() throws Exception {
+        int last = MishapTopic.RECORDS - 1;
+        MishapTopic row = single("single-newest", PLAIN, on -> on.remove(1, last));
+        write(List.of(row));
+        brokers.get(1).shutdown();
+        apply(List.of(row));
+        start(1);
+
+        try (var producer = producer(Map.of())) {
+            var again = new ProducerRecord<>(row.name(), String.valueOf(last), "again");
+            assertThat(producer.send(again).get().offset()).isEqualTo(MishapTopic.RECORDS);
+        }
+        assertRemainingRecords(List.of(row), 1);
     }
 
     private void start(int id) {

@@ -64,6 +64,14 @@ record MishapTopic(String name, Kind kind, List<Integer> replicas, Mishap mishap
             return this;
         }
 
+        Directories removeWithIndexes(int broker, int segment) throws IOException {
+            String file = segments(broker).get(segment).toString();
+            for (String suffix : List.of(".log", ".index", ".timeindex", ".txnindex")) {
+                Files.deleteIfExists(Path.of(file.replace(".log", suffix)));
+            }
+            return this;
+        }
+
         Directories empty(int broker, int segment) throws IOException {
             Files.write(segments(broker).get(segment), new byte[0]);
             return this;

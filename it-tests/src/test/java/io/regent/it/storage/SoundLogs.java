@@ -65,7 +65,7 @@ public final class SoundLogs {
         scheduler.startup();
         try (TopicTraffic traffic = new TopicTraffic();
                 LogManager logs = new LogManager(settings, Time.SYSTEM, new NodeClock(), scheduler, traffic)) {
-            logs.startup(topic -> new Properties(), (dir, lost) -> {});
+            logs.startup(topic -> new Properties(), _ -> false, (dir, lost) -> {});
             for (PartitionLog log : logs.allLogs()) {
                 List<LogSegment> before = List.copyOf(log.store().segments().values());
                 LogScrubber.run(log, 0, Long.MAX_VALUE, bytes -> {});

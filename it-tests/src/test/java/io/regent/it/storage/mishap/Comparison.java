@@ -59,7 +59,7 @@ record Comparison(Row row, Map<Product, Outcome> outcomes) {
                         row.content().requires(record) && !reading.records().get(record))
                 .filter(record -> !ours().has(Fact.GIVEN_UP) || ours().kept().get(record))
                 .forEach(skipped::set);
-        if (!skipped.isEmpty() && !row.has(Exemption.UNNOTICED_LOSS)) {
+        if (!skipped.isEmpty()) {
             found.add(
                     "%s misses %d records from %d on".formatted(client, skipped.cardinality(), skipped.nextSetBit(0)));
         }

@@ -6,8 +6,6 @@ enum Exemption {
     AWAITS_OPERATOR,
     /** As {@link #AWAITS_OPERATOR}. A follower waits at the gap too, so writes can be refused. */
     FOLLOWER_AT_GAP,
-    /** The log has lost its start or its end without a trace, so consumers miss those records. */
-    UNNOTICED_LOSS,
     /** A file that is removed under a running broker is not restored from its open channel. */
     REMOVED_WHILE_OPEN
 }

@@ -23,7 +23,6 @@ import static io.regent.it.storage.mishap.Edit.RENAME;
 import static io.regent.it.storage.mishap.Exemption.AWAITS_OPERATOR;
 import static io.regent.it.storage.mishap.Exemption.FOLLOWER_AT_GAP;
 import static io.regent.it.storage.mishap.Exemption.REMOVED_WHILE_OPEN;
-import static io.regent.it.storage.mishap.Exemption.UNNOTICED_LOSS;
 import static io.regent.it.storage.mishap.Scene.ALL_STOP;
 import static io.regent.it.storage.mishap.Scene.ALL_STOP_UNDER_QUOTA;
 import static io.regent.it.storage.mishap.Scene.CONSUMERS_READ;
@@ -60,10 +59,10 @@ final class MishapTable {
             ONLY_BROKER_STOPS.row(3, PLAIN, 1, REMOVE_WITH_INDEXES.of(TWO_MIDDLE)),
             ONLY_BROKER_STOPS.row(4, FRAGMENTED, 1, REMOVE.of(FORTY)),
             ONLY_BROKER_STOPS.row(5, PLAIN, 1, EMPTY.of(MIDDLE)),
-            ONLY_BROKER_STOPS.row(6, PLAIN, 1, RENAME.of(NEWEST)).except(UNNOTICED_LOSS),
+            ONLY_BROKER_STOPS.row(6, PLAIN, 1, RENAME.of(NEWEST)),
             ONLY_BROKER_STOPS.row(7, PLAIN, 1, APPEND_NEWLINE.of(MIDDLE)),
             ONLY_BROKER_STOPS.row(8, PLAIN, 1, COPY_BACK.of(MIDDLE)),
-            ONLY_BROKER_STOPS.row(9, PLAIN, 1, COPY_BACK_DIRECTORY.step()).except(UNNOTICED_LOSS),
+            ONLY_BROKER_STOPS.row(9, PLAIN, 1, COPY_BACK_DIRECTORY.step()),
             ONLY_BROKER_STOPS.row(10, PLAIN, 1, REMOVE.of(MIDDLE).atEarlierStop(), PUT_BACK.step()),
             ONLY_BROKER_STOPS
                     .row(11, PLAIN, 1, REMOVE.of(MIDDLE).whileRunning())
@@ -82,7 +81,7 @@ final class MishapTable {
             ALL_STOP.row(21, PLAIN, 3, REMOVE.of(MIDDLE).on(ALL)),
             ALL_STOP.row(22, PLAIN, 3, EMPTY.of(MIDDLE).on(LEADER_AND_FOLLOWER)),
             ALL_STOP.row(23, PLAIN, 2, REMOVE.of(MIDDLE), REMOVE.of(OLDEST).on(FOLLOWER)),
-            ALL_STOP.row(24, PLAIN, 3, REMOVE_WITH_INDEXES.of(OLDEST)).except(UNNOTICED_LOSS),
+            ALL_STOP.row(24, PLAIN, 3, REMOVE_WITH_INDEXES.of(OLDEST)),
             ALL_STOP.row(25, PLAIN, 3, MOVE_DIRECTORY.step()),
             ALL_STOP.row(26, COMPACTED, 3, REMOVE.of(MIDDLE)),
             ALL_STOP.row(27, COMPACTED, 3, REMOVE.of(OLDEST).on(ALL)),

@@ -61,7 +61,7 @@ final class LoggedPartitions implements OffsetsTopic, AutoCloseable {
                 scheduler,
                 new IgnoredRefusals());
         logs.claim(1, "cluster");
-        logs.startup(topic -> new Properties(), (logDir, partitions) -> {});
+        logs.startup(topic -> new Properties(), _ -> false, (logDir, partitions) -> {});
     }
 
     static GroupSettings settings(Path dir, int commitTimeoutMs, Map<String, String> more) {

@@ -50,7 +50,7 @@ public final class StandbyFixture implements AutoCloseable {
                 scheduler,
                 LogFixture.silent());
         logs.claim(1, "cluster");
-        logs.startup(name -> new Properties(), (logDir, partitions) -> {});
+        logs.startup(name -> new Properties(), _ -> false, (logDir, partitions) -> {});
         standby = new StandbyLogs(logs::getLog, maxBytes, time);
     }
 

@@ -1,5 +1,6 @@
 package io.regent.zk.cluster;
 
+import io.regent.metadata.Assignment;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
@@ -200,6 +201,24 @@ public final class ClusterZnodes {
         String name = topic.path().substring(TopicZnode.PARENT.length() + 1);
         return Stream.of(decoded(() -> TopicZnode.decode(name, topic.data())).assignments())
                 .anyMatch(assignment -> assignment.replicas().contains(brokerId));
+    }
+
+    /** Whether a partition is assigned to this broker alone. It is not if its topic's znode cannot be parsed. */
+    public CompletableFuture<Boolean> isOnlyReplica(int brokerId, String topic, int partition) {
+        return RetriedCall.call(session, handle -> handle.read(TopicZnode.path(topic)))
+                .thenApply(found -> found.filter(znode -> isOnlyReplica(brokerId, topic, partition, znode))
+                        .isPresent());
+    }
+
+    private static boolean isOnlyReplica(int brokerId, String topic, int partition, Znode znode) {
+        try {
+            Assignment[] assignments = TopicZnode.decode(topic, znode.data()).assignments();
+            return partition < assignments.length
+                    && assignments[partition].replicas().size() == 1
+                    && assignments[partition].replicas().contains(brokerId);
+        } catch (BadZnodeException reportedByController) {
+            return false;
+        }
     }
 
     /** How many partitions a topic has; empty when there is no such topic. */

@@ -91,7 +91,7 @@ class LogCleanerTest {
                 () -> time.milliseconds() + Math.min(0, skewMs), () -> time.milliseconds() + Math.max(0, skewMs));
         manager = new LogManager(settings(), time, clock, scheduler, LogFixture.silent());
         manager.claim(1, "cluster-a");
-        manager.startup(topic -> topicConfig, (dir, lost) -> {});
+        manager.startup(topic -> topicConfig, _ -> false, (dir, lost) -> {});
         return manager.getOrCreate(OFFSETS, Optional.empty(), true);
     }
 

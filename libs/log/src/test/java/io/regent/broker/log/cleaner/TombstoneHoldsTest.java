@@ -93,7 +93,7 @@ class TombstoneHoldsTest {
                     new FakeScheduler(time),
                     LogFixture.silent());
             manager.claim(id, "cluster");
-            manager.startup(topic -> new Properties(), (dir, lost) -> {});
+            manager.startup(topic -> new Properties(), _ -> false, (dir, lost) -> {});
             manager.moves().prefer(PARTITION, dir("a"));
             log = manager.getOrCreate(PARTITION, Optional.empty(), true);
         }

@@ -51,7 +51,7 @@ class DamagedLogTest {
                 new FakeScheduler(time),
                 LogFixture.silent());
         manager.claim(1, "cluster-a");
-        manager.startup(topic -> new Properties(), failed);
+        manager.startup(topic -> new Properties(), _ -> false, failed);
     }
 
     @BeforeEach

@@ -59,7 +59,7 @@ class FailingLogDirsTest {
                 scheduler,
                 LogFixture.silent());
         manager.claim(1, "cluster-a");
-        manager.startup(topic -> new Properties(), failed);
+        manager.startup(topic -> new Properties(), _ -> false, failed);
     }
 
     @AfterEach

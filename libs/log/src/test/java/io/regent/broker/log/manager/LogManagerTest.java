@@ -91,7 +91,7 @@ class LogManagerTest {
     private LogManager start(String... dirs) {
         LogManager manager = create(dirs);
         manager.claim(1, "cluster-a");
-        manager.startup(topic -> topicConfigs.getOrDefault(topic, new Properties()), failed);
+        manager.startup(topic -> topicConfigs.getOrDefault(topic, new Properties()), _ -> false, failed);
         return manager;
     }
 

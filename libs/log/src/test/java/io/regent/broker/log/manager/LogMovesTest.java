@@ -59,7 +59,7 @@ class LogMovesTest {
                 scheduler,
                 LogFixture.silent());
         manager.claim(1, "cluster-a");
-        manager.startup(topic -> new Properties(), (dir, lost) -> {});
+        manager.startup(topic -> new Properties(), _ -> false, (dir, lost) -> {});
     }
 
     @AfterEach

@@ -7,9 +7,11 @@ import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
@@ -22,6 +24,7 @@ public final class ManagedLogs implements AutoCloseable {
     public final FakeTime time;
     public final Map<String, String> brokerConfig = new HashMap<>();
     public final Properties topicConfig = new Properties();
+    public final Set<TopicPartition> onlyReplicas = new HashSet<>();
     public FakeScheduler scheduler;
     public LogManager manager;
 
@@ -48,7 +51,7 @@ public final class ManagedLogs implements AutoCloseable {
                 scheduler,
                 LogFixture.silent());
         manager.claim(1, "cluster-a");
-        manager.startup(topic -> topicConfig, (dir, lost) -> {});
+        manager.startup(topic -> topicConfig, onlyReplicas::contains, (dir, lost) -> {});
     }
 
     public PartitionLog log(TopicPartition topicPartition) {

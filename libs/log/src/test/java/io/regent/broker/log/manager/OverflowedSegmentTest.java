@@ -94,7 +94,7 @@ class OverflowedSegmentTest {
                 new FakeScheduler(time),
                 LogFixture.silent());
         manager.claim(1, "cluster-a");
-        manager.startup(topic -> new Properties(), (failed, lost) -> {});
+        manager.startup(topic -> new Properties(), _ -> false, (failed, lost) -> {});
     }
 
     private static MemoryRecords batch(long offset, String text) {

@@ -86,7 +86,7 @@ class PreviousBrokerEpochTest {
                 new FakeScheduler(time),
                 LogFixture.silent());
         manager.claim(1, "cluster-a");
-        manager.startup(topic -> new Properties(), new FailedDirs());
+        manager.startup(topic -> new Properties(), _ -> false, new FailedDirs());
         return manager.previousBrokerEpoch();
     }
 

@@ -136,7 +136,7 @@ class RestartCostTest {
                     LogFixture.silent());
             // A broker has started JMX before it opens its logs.
             assertThat(ManagementFactory.getPlatformMBeanServer()).isNotNull();
-            print("opening", () -> manager.startup(topic -> new Properties(), (dir, lost) -> {}));
+            print("opening", () -> manager.startup(topic -> new Properties(), _ -> false, (dir, lost) -> {}));
             int batches = Integer.parseInt(args[2]);
             if (batches > 0) {
                 print("writing", () -> write(manager, Integer.parseInt(args[1]), batches));

@@ -67,7 +67,7 @@ final class Broker {
         events.start();
         loader.addAppender(events);
         try {
-            manager.startup(topic -> topicConfig, (dir, lost) -> {});
+            manager.startup(topic -> topicConfig, _ -> false, (dir, lost) -> {});
         } finally {
             loader.detachAppender(events);
         }

@@ -8,6 +8,7 @@ import io.regent.broker.log.DamagedRecordsException;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.RepairableLog;
+import io.regent.broker.log.files.MetadataFiles;
 import io.regent.broker.log.repair.RangeDiscard;
 import io.regent.broker.log.repair.RangeRepair;
 import io.regent.broker.log.segment.DamagedRange;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.junit.jupiter.api.AutoClose;
@@ -148,5 +150,71 @@ class HoleDetectorTest {
         write(1L << 32);
 
         assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+    }
+
+    private void writeWithoutTheFirstFour(long firstEpochStart) throws IOException {
+        write(4, 6);
+        write(8);
+        MetadataFiles.writeEpochs(fixture.dir, List.of(new EpochEntry(5, firstEpochStart)));
+    }
+
+    @Test
+    void theLogStartStaysBeforeOldestSegmentsThatWereRemovedWithTheirIndexes(@TempDir Path otherDir)
+            throws IOException {
+        writeWithoutTheFirstFour(0);
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).containsExactly("0-3");
+        assertThat(log.logStartOffset()).isZero();
+
+        try (RepairableLog other = new RepairableLog(otherDir)) {
+            other.fill(offset -> pair(offset, 5, 10));
+            RangeRepair.attempt(log, log.damage().ranges().getFirst(), other, () -> {});
+        }
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+        assertThat(LogFixture.values(log, 0)).hasSize(10);
+    }
+
+    @Test
+    void aRemovedOldestSegmentOfACompactedLogIsFoundAfterACrashWithoutCheckpoints() throws IOException {
+        writeWithoutTheFirstFour(0);
+
+        assertThat(rangesAfterStart(
+                        LogFixture.config("cleanup.policy", "compact"), new LogLoader.Checkpoints(false, 0, 0)))
+                .containsExactly("0-3");
+        assertThat(log.logEndOffset()).isEqualTo(10);
+    }
+
+    @Test
+    void aHoleAtTheStartBeginsAtTheCheckpointIfThatIsAheadOfTheEpochs() throws IOException {
+        writeWithoutTheFirstFour(0);
+
+        assertThat(rangesAfterStart(DELETE, new LogLoader.Checkpoints(true, 2, 0)))
+                .containsExactly("2-3");
+    }
+
+    @Test
+    void aLogThatKafkaHasShortenedWithoutACheckpointHasNoHole() throws IOException {
+        writeWithoutTheFirstFour(4);
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+        assertThat(log.logStartOffset()).isEqualTo(4);
+    }
+
+    @Test
+    void aCrashJustAfterRetentionLeavesNoHoleAtEitherOfTheNextTwoStarts() throws IOException {
+        writeWithoutTheFirstFour(0);
+        Files.createFile(fixture.dir.toPath().resolve("%020d.log.deleted".formatted(0)));
+
+        assertThat(rangesAfterStart(DELETE, new LogLoader.Checkpoints(false, 0, 8)))
+                .isEmpty();
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+    }
+
+    @Test
+    void theRemoteSegmentsOfATieredLogAreNoHole() throws IOException {
+        writeWithoutTheFirstFour(0);
+
+        assertThat(rangesAfterStart(LogFixture.config("remote.storage.enable", "true"), CLEAN))
+                .isEmpty();
     }
 }

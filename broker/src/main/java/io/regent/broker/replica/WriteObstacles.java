@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.disk.SpaceLevel;
@@ -59,6 +60,10 @@ public record WriteObstacles(
         SHORT_OF_SPACE("writes-lack-space", "the leader or too many of its followers are short of disk space"),
         UNCONFIRMED_TIME("writes-lack-time", "the records get its time of day, which no other machine has confirmed"),
         UNREACHED_MEMBER("follower-unreachable", "it waits for a member of the ISR that is suspected or cut off"),
+        OVERSTAYING_MEMBER(
+                "follower-unreachable",
+                "it waits for a member of the ISR that has not caught up for twice replica.lag.time.max.ms, and cannot"
+                        + " remove it; check that the brokers can log in to each other"),
         NO_SECOND_COPY(
                 "follower-unreachable", "it waits for the return of its last follower, which has stopped fetching");
 
@@ -175,9 +180,13 @@ public record WriteObstacles(
         if (leader.awaitsSecondCopy()) {
             return Optional.of(Obstacle.NO_SECOND_COPY);
         }
-        boolean waits =
-                leader.isr().isr().stream().anyMatch(member -> member != brokerId && isUnreached(member, leader));
-        return waits ? Optional.of(Obstacle.UNREACHED_MEMBER) : Optional.empty();
+        Set<Integer> members = Sets.filter(leader.isr().isr(), member -> member != brokerId);
+        if (members.stream().anyMatch(member -> isUnreached(member, leader))) {
+            return Optional.of(Obstacle.UNREACHED_MEMBER);
+        }
+        return members.stream().anyMatch(leader::isOverstaying)
+                ? Optional.of(Obstacle.OVERSTAYING_MEMBER)
+                : Optional.empty();
     }
 
     /** Whether the member is unreachable. One that is cut off may still fetch, so it counts only while it lags. */

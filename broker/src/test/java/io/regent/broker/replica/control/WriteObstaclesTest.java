@@ -79,6 +79,34 @@ class WriteObstaclesTest {
     }
 
     @Test
+    void aMemberThatShouldHaveLeftTheIsrIsAnObstacleWhateverKeepsItFromFetching() {
+        lead(1, 2);
+        follow(broker, 2, 0);
+        append(broker, "a");
+
+        broker.time.sleep(2 * TestBroker.LAG_MS);
+        assertThat(obstacles()).isEmpty();
+        broker.time.sleep(1);
+        assertThat(obstacles()).singleElement().asString().contains("has not caught up");
+
+        follow(broker, 2, 1);
+        assertThat(obstacles()).isEmpty();
+    }
+
+    @Test
+    void aMemberOfAnIdlePartitionIsAnObstacleOnlyIfItHasStoppedFetching() {
+        lead(1, 2);
+        for (int fetches = 0; fetches < 3; fetches++) {
+            broker.time.sleep(TestBroker.LAG_MS);
+            follow(broker, 2, 0);
+        }
+        assertThat(obstacles()).isEmpty();
+
+        broker.time.sleep(2 * TestBroker.LAG_MS + 1);
+        assertThat(obstacles()).singleElement().asString().contains("has not caught up");
+    }
+
+    @Test
     void tooFewReplicasInSyncAreAnObstacle() {
         broker.topicConfig.put("min.insync.replicas", "2");
         lead(1);

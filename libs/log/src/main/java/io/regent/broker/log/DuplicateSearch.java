@@ -22,19 +22,19 @@ import org.apache.kafka.storage.internals.log.LogSegments;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 
 /**
- * Searches the log for a retried batch that is no longer in the producer state, which keeps only the last five batches.
+ * Compares a batch that has an earlier sequence number with the log, to decide whether it is a retry.
  *
- * <p>A producer has up to five requests in flight to each broker. After a change of leaders, the new leader may have
- * acknowledged five newer batches while the producer still waits for the old leader's response to older batches, which
- * the new leader has too. Retries of those would be out of order until {@code delivery.timeout.ms} has passed. Called
- * under the partition log's lock.
+ * <p>The producer state keeps only the last five batches, so older ones are searched for. A producer has up to five
+ * requests in flight to each broker. After a change of leaders, the new leader may have acknowledged five newer batches
+ * while the producer still waits for the old leader's response to older batches, which the new leader has too. Retries
+ * of those would be out of order until {@code delivery.timeout.ms} has passed. Called under the partition log's lock.
  *
  * <p>Equal sequence numbers do not prove a retry, so the records are compared too. A client that forgets a partition,
  * as franz-go does when a topic is purged, numbers new records from 0 again. It relies on their refusal to begin a new
  * epoch.
  *
  * <p>Accepting every older sequence number could acknowledge unwritten records, since a forgotten producer may resume
- * with any number. The five batches in the producer state are compared only by their sequence numbers, as in Kafka.
+ * with any number.
  */
 final class DuplicateSearch {
     /** How many offsets to search, below the batches in producer state. */
@@ -44,9 +44,13 @@ final class DuplicateSearch {
 
     private DuplicateSearch() {}
 
-    /** @return the same batch in the log; empty when it was not found, or is not older than those in producer state */
+    /** Returns the stored batch that a batch repeats, if there is one. */
     static Optional<BatchMetadata> find(LogSegments segments, RecordBatch sent, ProducerStateEntry producer)
             throws IOException {
+        Optional<BatchMetadata> remembered = producer.findDuplicateBatch(sent);
+        if (remembered.isPresent()) {
+            return hasOtherRecords(segments, remembered.get().lastOffset, sent) ? Optional.empty() : remembered;
+        }
         boolean isEarlier = !producer.isEmpty()
                 && sent.producerEpoch() == producer.producerEpoch()
                 && sent.lastSequence() < producer.firstSeq();
@@ -67,6 +71,29 @@ final class DuplicateSearch {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Whether the stored batch with this last offset shows that a batch with its numbers is no retry. One that is gone
+     * or damaged shows nothing. Only keys and values count, because Sarama builds a batch again after a lost
+     * connection, with new timestamps.
+     */
+    private static boolean hasOtherRecords(LogSegments segments, long lastOffset, RecordBatch sent) throws IOException {
+        Optional<LogSegment> segment = segments.floorSegment(lastOffset);
+        if (segment.isEmpty()) {
+            return false;
+        }
+        Blocking.begins();
+        SegmentWalk walk =
+                OffsetLookup.among(segments, segment.get()).tolerant(List.of()).walkTo(lastOffset);
+        while (walk.hasNext() && walk.nextOffset() <= lastOffset) {
+            if (walk.next() instanceof SegmentWalk.Sound sound
+                    && sound.header().lastOffset() == lastOffset
+                    && hasSameNumbers(sent, sound.batch())) {
+                return !Content.of(sound.batch()).equals(Content.of(sent)) && !hasAllOf(sent, sound.batch());
+            }
+        }
+        return false;
     }
 
     /** Skips other batches by their headers alone, as long as those continue each other. Returns the next offset. */
@@ -118,10 +145,13 @@ final class DuplicateSearch {
     /** Whether the cleaner has rewritten the stored batch, and it still has records, all of which were sent again. */
     private static boolean isCompactedFrom(RecordBatch sent, RecordBatch stored) {
         int count = stored.countOrNull();
-        if (count == 0
-                || (count == sent.countOrNull() && stored.deleteHorizonMs().isEmpty())) {
-            return false;
-        }
+        return count > 0
+                && (count != sent.countOrNull() || stored.deleteHorizonMs().isPresent())
+                && hasAllOf(sent, stored);
+    }
+
+    /** Whether each record that remains in the stored batch was sent again. */
+    private static boolean hasAllOf(RecordBatch sent, RecordBatch stored) {
         try (CloseableIterator<Record> kept = StoredRecords.of(stored);
                 CloseableIterator<Record> all = sent.streamingIterator(DecompressionBuffers.SHARED)) {
             return Iterators.all(kept, record -> Iterators.any(all, again -> isSame(again, record)));

@@ -128,8 +128,7 @@ final class ProducerValidation {
                         && batch.baseSequence() - 1 == last.get().lastSeq())) {
             return Optional.empty();
         }
-        Optional<BatchMetadata> remembered = last.get().findDuplicateBatch(batch);
-        return remembered.isPresent() ? remembered : DuplicateSearch.find(segments, batch, last.get());
+        return DuplicateSearch.find(segments, batch, last.get());
     }
 
     private void requireVerified(RecordBatch batch, AppendOrigin origin, VerificationGuard guard) {

@@ -3,7 +3,7 @@
  * shares the log's lock. What the log is built from lies in the packages below it, and whatever merely uses a log lies
  * in those above it; {@code LogLayersTest} has their order.
  *
- * <p>{@code ProducerValidation} recognizes a producer's repeated batch, and {@code DuplicateSearch} an old one.
+ * <p>{@code ProducerValidation} checks a producer's sequence numbers, and {@code DuplicateSearch} recognizes a retry.
  * {@code AbortedTransactions} finds the aborted transactions of a fetch. {@code TimeIndexChecks} finds a wrong time
  * index, and {@code LogDamage} remembers damaged records. {@code ResumePoints} decides where recovery begins; a resume
  * point covers only flushed records.

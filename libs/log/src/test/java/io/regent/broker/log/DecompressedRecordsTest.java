@@ -19,6 +19,7 @@ import io.regent.broker.log.reader.SequentialLogReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A compressed record takes memory by its real bytes, and a producer's record only up to a limit. */
@@ -76,6 +78,20 @@ class DecompressedRecordsTest {
                         .hasMessageContaining(DECLARED_BYTES + " bytes")))
                 .isLessThan(LITTLE);
         assertThat(log.logEndOffset()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = CompressionType.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void aSmallRecordIsAcceptedOnlyWithItsExactLength(CompressionType codec) {
+        for (int declared : List.of(-1, 0, FalseSizes.TRUE_BYTES - 1, FalseSizes.TRUE_BYTES + 1, 1_000)) {
+            assertThatThrownBy(() -> append(log, FalseSizes.batch(MAGIC_VALUE_V2, codec, declared)))
+                    .as("a length of %d", declared)
+                    .isInstanceOf(InvalidRecordException.class);
+        }
+
+        append(log, FalseSizes.batch(MAGIC_VALUE_V2, codec, FalseSizes.TRUE_BYTES));
+
+        assertThat(LogFixture.values(log, 0)).containsExactly("v");
     }
 
     @ParameterizedTest

@@ -10,7 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.storage.internals.log.AppendOrigin;
@@ -23,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Retries of a batch after which the log has got five others of the same producer. */
+/** Which batches with an earlier sequence number count as retries. */
 class DuplicateSearchTest {
     private static final long PRODUCER = 7;
     private static final long OTHER_PRODUCER = 8;
@@ -110,6 +113,47 @@ class DuplicateSearchTest {
         assertThat(append(log, batch(PRODUCER, 2)).firstOffset()).isEqualTo(2);
         assertThatThrownBy(() -> append(log, batch(PRODUCER, 1))).isInstanceOf(OutOfOrderSequenceException.class);
         assertThat(append(log, batch(PRODUCER, 9)).firstOffset()).isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CreateTime, producer", "LogAppendTime, gzip"})
+    void aRecentSequenceNumberIsAcknowledgedOnlyWithTheSameKeysAndValues(String timestampType, String compression) {
+        log.updateConfig(config("message.timestamp.type", timestampType, "compression.type", compression));
+        append(log, idempotent(PRODUCER, 0, 0, record("a", "1"), record("b", "2")));
+        append(log, batch(PRODUCER, 2));
+
+        for (SimpleRecord other : List.of(record("b", "3"), record("c", "2"), record("b", null))) {
+            assertThatThrownBy(() -> append(log, idempotent(PRODUCER, 0, 0, record("a", "1"), other)))
+                    .isInstanceOf(OutOfOrderSequenceException.class);
+        }
+        assertThatThrownBy(() -> append(log, idempotent(PRODUCER, 0, 2, record("a", "other"))))
+                .isInstanceOf(OutOfOrderSequenceException.class);
+        assertThat(append(log, batch(PRODUCER, 2)).firstOffset()).isEqualTo(2);
+        assertThat(log.logEndOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void aRecentBatchThatItsClientHasBuiltAgainIsARetry() {
+        append(log, batch(PRODUCER, 0));
+        Header[] traced = {new RecordHeader("attempt", new byte[] {2})};
+        var rebuilt =
+                new SimpleRecord(LogFixture.START_MS + 1, LogFixture.bytes("a"), LogFixture.bytes("value"), traced);
+
+        MemoryRecords retry =
+                MemoryRecords.withIdempotentRecords(Compression.gzip().build(), PRODUCER, (short) 0, 0, rebuilt);
+
+        assertThat(append(log, retry).firstOffset()).isZero();
+        assertThat(log.logEndOffset()).isOne();
+    }
+
+    @Test
+    void aRecentBatchThatIsDamagedInTheLogIsJudgedByItsNumbers() throws IOException {
+        for (int sequence = 0; sequence < 3; sequence++) {
+            append(log, batch(PRODUCER, sequence));
+        }
+        new SpoiledBatch(log, 1).with(SpoiledBatch.Flaw.VALUE);
+
+        assertThat(append(log, batch(PRODUCER, 1)).firstOffset()).isOne();
     }
 
     private static MemoryRecords batch(long producerId, int sequence) {

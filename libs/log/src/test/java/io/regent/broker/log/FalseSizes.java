@@ -23,6 +23,9 @@ import org.apache.kafka.common.utils.Utils;
 public final class FalseSizes {
     public static final int DECLARED_BYTES = 100 << 20;
 
+    /** The real length of the record in a {@link #batch} of format 2. */
+    public static final int TRUE_BYTES = 8;
+
     /** The most bytes that one instruction of snappy copies. */
     private static final int COPIED_BYTES = 64;
 

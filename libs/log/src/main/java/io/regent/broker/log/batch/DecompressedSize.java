@@ -1,11 +1,11 @@
 package io.regent.broker.log.batch;
 
-import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.DefaultRecordBatch;
@@ -19,13 +19,14 @@ import org.xerial.snappy.SnappyError;
  * Measures how much heap Kafka's classes need to read a compressed batch, without keeping any record. Those classes
  * allocate the size that a record declares before they have seen its bytes, so a batch must pass this class first.
  *
- * <p>Only a large record must prove its bytes here. Any other fault just ends the measurement, because Kafka's reader
- * of whole records stops there too. Any thread may call the static methods.
+ * <p>A producer's record must have exactly its declared size, or it is refused with INVALID_RECORD. Kafka's validator
+ * misses that, and consumers stop at such a record. In a stored batch, only a large record must prove its bytes. Any
+ * other fault just ends the measurement, because Kafka's readers stop there too. Any thread may call the static
+ * methods.
  *
- * <p>A producer's record that lacks its declared bytes is refused with INVALID_RECORD. For this check, the cleaner, a
- * coordinator's load and the conversion for old consumers decompress each batch once more. They read a stored record of
- * any size that fits into the heap. Snappy decompresses a block as a whole, which can take 21 times the size of the
- * batch.
+ * <p>For this check, the cleaner, a coordinator's load and the conversion for old consumers decompress each batch once
+ * more. They read a stored record of any size that fits into the heap. Snappy decompresses a block as a whole, which
+ * can take 21 times the size of the batch.
  */
 public final class DecompressedSize {
     /** The largest declared size that may be allocated without proof. */
@@ -41,6 +42,9 @@ public final class DecompressedSize {
     /** The declared size of the record that is being read, or 0 between two records. */
     private int declared;
 
+    /** The fields of a record do not end where its declared size does. */
+    private static final class WrongSizeException extends IOException {}
+
     private DecompressedSize(boolean keepsAllRecords, long limit) {
         this.keepsAllRecords = keepsAllRecords;
         this.limit = limit;
@@ -52,30 +56,45 @@ public final class DecompressedSize {
      * @throws InvalidRecordException if it lacks them
      */
     public static void requireDeclaredBytes(RecordBatch batch) {
-        long _ = measure(batch, false, Long.MAX_VALUE);
+        if (batch.isCompressed()) {
+            var _ = new DecompressedSize(false, Long.MAX_VALUE).read(batch);
+        }
     }
 
     /**
-     * Returns the bytes of heap that a reader of the batch needs at once, or 0 if it is not compressed.
+     * Returns the bytes of heap that a reader of a producer's batch needs at once, or 0 if it is not compressed.
      *
      * @param keepsAllRecords whether the reader holds all records together, instead of one at a time
      * @param limit ends the measurement as soon as the result exceeds it
-     * @throws InvalidRecordException if a record lacks the bytes that it declares
+     * @throws InvalidRecordException if a record has another size than it declares
      */
     static long measure(RecordBatch batch, boolean keepsAllRecords, long limit) {
         if (!batch.isCompressed()) {
             return 0;
         }
         DecompressedSize size = new DecompressedSize(keepsAllRecords, limit);
-        try (InputStream records = decompressed(batch)) {
-            size.readAll(records, batch);
-        } catch (IOException | RuntimeException | SnappyError | LinkageError e) {
-            if (size.declared > TRUSTED_BYTES) {
-                throw new InvalidRecordException(
-                        "A compressed record does not consist of the " + size.declared + " bytes that it declares", e);
-            }
+        if (size.read(batch).orElse(null) instanceof WrongSizeException wrong) {
+            throw size.refusal(wrong);
         }
         return size.peak;
+    }
+
+    /** Reads up to the limit, and returns the fault that has ended that early. It throws for a large record. */
+    private Optional<Throwable> read(RecordBatch batch) {
+        try (InputStream records = decompressed(batch)) {
+            readAll(records, batch);
+            return Optional.empty();
+        } catch (IOException | RuntimeException | SnappyError | LinkageError e) {
+            if (declared > TRUSTED_BYTES) {
+                throw refusal(e);
+            }
+            return Optional.of(e);
+        }
+    }
+
+    private InvalidRecordException refusal(Throwable cause) {
+        return new InvalidRecordException(
+                "A compressed record does not consist of the " + declared + " bytes that it declares", cause);
     }
 
     private static InputStream decompressed(RecordBatch batch) {
@@ -113,27 +132,38 @@ public final class DecompressedSize {
 
     private void readRecord(InputStream records) throws IOException {
         if (begin(ByteUtils.readVarint(records))) {
-            CountingInputStream record = new CountingInputStream(ByteStreams.limit(records, declared));
+            CountingInputStream record = new CountingInputStream(records);
             // The attributes, the deltas of timestamp and offset, the key and the value precede the headers.
             record.skipNBytes(1);
             ByteUtils.readVarlong(record);
             ByteUtils.readVarint(record);
-            record.skipNBytes(ByteUtils.readVarint(record));
-            record.skipNBytes(ByteUtils.readVarint(record));
-            int headers = ByteUtils.readVarint(record);
-            long rest = declared - record.getCount();
-            record.skipNBytes(rest);
-            // Kafka's reader refuses more headers than there are bytes.
-            end(Math.clamp(headers, 0, rest));
+            skipField(record);
+            skipField(record);
+            int headers = Math.max(0, ByteUtils.readVarint(record));
+            for (long field = 0; field < 2L * headers; field++) {
+                skipField(record);
+            }
+            if (record.getCount() != declared) {
+                throw new WrongSizeException();
+            }
+            end(headers);
         }
+    }
+
+    private void skipField(CountingInputStream record) throws IOException {
+        int length = Math.max(0, ByteUtils.readVarint(record));
+        if (record.getCount() + length > declared) {
+            throw new WrongSizeException();
+        }
+        record.skipNBytes(length);
     }
 
     /** Counts a record's declared size, and returns whether that is within the limit. */
     private boolean begin(int size) throws IOException {
-        if (size < 0) {
-            throw new IOException("A record declares a negative size");
-        }
         declared = size;
+        if (size < 0) {
+            throw new WrongSizeException();
+        }
         peak = Math.max(peak, kept + size);
         return peak <= limit;
     }

@@ -37,7 +37,7 @@ public final class RecordHeapLimit {
      * Runs the append of a producer's records, if they are within the limit.
      *
      * @throws RecordTooLargeException if they are not
-     * @throws org.apache.kafka.common.InvalidRecordException if a record lacks the bytes that it declares
+     * @throws org.apache.kafka.common.InvalidRecordException if a record has another size than it declares
      */
     public <T> T admit(CheckedRecords checked, LogConfig config, Supplier<T> append) {
         long limit = limitBytes;

@@ -1,6 +1,7 @@
 package io.regent.broker.log.batch;
 
 import com.google.common.io.ByteStreams;
+import com.google.common.io.CountingInputStream;
 import io.regent.common.ExpiryClock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -106,11 +107,12 @@ public final class UsualBatch {
      */
     private static long stream(DefaultRecordBatch batch, int count, LogConfig config, long nowMs) {
         try (InputStream all = batch.recordInputStream(DecompressionBuffers.SHARED)) {
-            InputStream records = ByteStreams.limit(all, MAX_STREAMED_BYTES);
+            var records = new CountingInputStream(ByteStreams.limit(all, MAX_STREAMED_BYTES));
             long max = RecordBatch.NO_TIMESTAMP;
             for (int index = 0; index < count; index++) {
+                long start = records.getCount();
                 Record record = DefaultRecord.readPartiallyFrom(records, 0, batch.baseTimestamp(), 0, null);
-                if (record.sizeInBytes() < 0
+                if (record.sizeInBytes() != records.getCount() - start
                         || record.sizeInBytes() > DecompressedSize.TRUSTED_BYTES
                         || record.offset() != index
                         || !RecordWalk.isAllowed(record.hasKey(), record.timestamp(), config, nowMs)) {

@@ -3,6 +3,7 @@ package io.regent.broker;
 import com.google.common.collect.Maps;
 import io.regent.broker.config.JaasSyntax;
 import io.regent.broker.config.ListenerKey;
+import io.regent.broker.config.TokenValidation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 
 /**
  * Checks the security keys of a broker's listeners. Pure functions that return messages, which never quote a JAAS
@@ -43,6 +45,7 @@ final class SecurityChecks {
                     checkOwnMechanism(config, name, "control plane", problems);
                 }
                 checkJaas(config, name, problems);
+                checkTokens(config, name, problems);
             }
         }
         return problems;
@@ -61,6 +64,16 @@ final class SecurityChecks {
             problems.add(INTER_BROKER + "=" + ownMechanism
                     + ": it must be among the mechanisms of the " + role + " listener, "
                     + ListenerKey.inForce(config, name, MECHANISMS) + "=" + mechanisms);
+        }
+    }
+
+    private static void checkTokens(AbstractConfig config, ListenerName name, List<String> problems) {
+        Map<String, Object> values = config.valuesWithPrefixOverride(name.configPrefix());
+        if (((List<?>) values.get(MECHANISMS)).contains(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)) {
+            new TokenValidation(values)
+                    .missingKeys()
+                    .forEach(key -> problems.add(key + ": it must be set, or listener " + name.value()
+                            + " could accept tokens that were signed for another service"));
         }
     }
 

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.network.LogLines;
+import io.regent.broker.network.TestClient;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +26,18 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicDeletionDisabledException;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.policy.AlterConfigPolicy;
+import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
@@ -216,6 +230,128 @@ class ControllerOnlyTest {
         assertThat(broker.title()).isEqualTo("Broker 1 (broker role only)");
         // While there is still a controller to ask for a controlled shutdown.
         broker.shutdown();
+    }
+
+    @Test
+    void aNodeThatLacksTheBrokersProtectionsRefusesWhatTheyWouldRefuse() throws Exception {
+        BrokerServer broker = cluster.start(
+                BROKER,
+                Map.of(
+                        "regent.node.roles", "broker",
+                        "controlled.shutdown.enable", "false",
+                        "delete.topic.enable", "false",
+                        "auto.create.topics.enable", "false",
+                        "default.replication.factor", "3"));
+        try (LogLines log = new LogLines();
+                Admin admin = TestCluster.admin(broker)) {
+            BrokerServer controller = startController(CONTROLLER);
+            awaitController(admin, CONTROLLER);
+            await().atMost(PATIENCE)
+                    .until(() -> !log.containing("does not fit this cluster: setting-differs: delete.topic.enable")
+                            .isEmpty());
+
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                    .all()
+                    .get();
+            assertThatThrownBy(() -> admin.deleteTopics(List.of("orders")).all().get())
+                    .hasCauseInstanceOf(TopicDeletionDisabledException.class);
+            NewTopic byDefault = new NewTopic("single", Optional.empty(), Optional.empty());
+            assertThatThrownBy(
+                            () -> admin.createTopics(List.of(byDefault)).all().get())
+                    .hasMessageContaining("default.replication.factor");
+            assertThatThrownBy(() -> askFor("stray", controller)).isInstanceOf(IOException.class);
+            assertThat(admin.listTopics().names().get()).containsExactly("orders");
+        }
+    }
+
+    @Test
+    void aNodeWithoutTheBrokersAuthorizerServesOnlyTheBrokers() throws Exception {
+        BrokerServer broker = cluster.start(
+                BROKER,
+                Map.of(
+                        "regent.node.roles", "broker",
+                        "authorizer.class.name", "kafka.security.authorizer.AclAuthorizer",
+                        "controlled.shutdown.enable", "false",
+                        "allow.everyone.if.no.acl.found", "true"));
+        try (LogLines log = new LogLines();
+                Admin admin = TestCluster.admin(broker)) {
+            BrokerServer controller = startController(CONTROLLER);
+            awaitController(admin, CONTROLLER);
+            await().atMost(PATIENCE)
+                    .until(() -> !log.containing("setting-differs: authorizer.class.name")
+                            .isEmpty());
+
+            assertThatThrownBy(() -> admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                            .all()
+                            .get())
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
+            assertThatThrownBy(() -> askFor("stray", controller)).isInstanceOf(IOException.class);
+
+            // The broker gets its producer ids from the controller.
+            var idempotent = new InitProducerIdRequest.Builder(
+                    new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(1));
+            try (TestClient client = new TestClient(Utils.getPort(TestCluster.address(broker)))) {
+                await().atMost(PATIENCE)
+                        .until(() ->
+                                client.call(idempotent.build(), 0).errorCounts().containsKey(Errors.NONE));
+            }
+        }
+    }
+
+    @Test
+    void aNodeWithoutTheBrokersPoliciesRefusesWhatTheyWouldJudge() throws Exception {
+        BrokerServer broker = cluster.start(
+                BROKER,
+                Map.of(
+                        "regent.node.roles",
+                        "broker",
+                        "controlled.shutdown.enable",
+                        "false",
+                        "create.topic.policy.class.name",
+                        Lenient.class.getName(),
+                        "alter.config.policy.class.name",
+                        Lenient.class.getName()));
+        try (LogLines log = new LogLines();
+                Admin admin = TestCluster.admin(broker)) {
+            BrokerServer controller = startController(CONTROLLER);
+            awaitController(admin, CONTROLLER);
+            await().atMost(PATIENCE)
+                    .until(() -> log.containing("policy.class.name is unset").size() == 2);
+
+            assertThatThrownBy(() -> admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
+                            .all()
+                            .get())
+                    .hasCauseInstanceOf(PolicyViolationException.class);
+            var node = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(CONTROLLER));
+            try (Admin atController = TestCluster.admin(controller)) {
+                assertThatThrownBy(() -> atController
+                                .incrementalAlterConfigs(Map.of(node, List.of()))
+                                .all()
+                                .get())
+                        .hasCauseInstanceOf(PolicyViolationException.class);
+            }
+        }
+    }
+
+    /** Allows everything, which a node without this class cannot know. */
+    public static final class Lenient implements CreateTopicPolicy, AlterConfigPolicy {
+        @Override
+        public void validate(CreateTopicPolicy.RequestMetadata topic) {}
+
+        @Override
+        public void validate(AlterConfigPolicy.RequestMetadata change) {}
+
+        @Override
+        public void configure(Map<String, ?> settings) {}
+
+        @Override
+        public void close() {}
+    }
+
+    private static void askFor(String topic, BrokerServer node) throws IOException {
+        try (TestClient client = new TestClient(Utils.getPort(TestCluster.address(node)))) {
+            client.call(new MetadataRequest.Builder(List.of(topic), true).build(), 0);
+        }
     }
 
     private static void produce(BrokerServer broker) throws Exception {

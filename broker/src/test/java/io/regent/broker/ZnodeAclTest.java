@@ -31,11 +31,15 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.NoAuthException;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
@@ -334,6 +338,39 @@ class ZnodeAclTest {
             anonymous.create().withMode(CreateMode.EPHEMERAL).forPath(CHROOT + "/regent");
             assertThatThrownBy(() -> start(1, SECURE)).hasMessageContaining("under the control of another identity");
         }
+    }
+
+    @Test
+    void aNodeWithoutTheKeyProtectsCredentialsIfTheirParentIsProtected() throws Exception {
+        BrokerServer unchanged = start(1, LOGIN);
+        addUser(unchanged, "alice");
+        unchanged.shutdown();
+        owner.setACL().withACL(ZooDefs.Ids.CREATOR_ALL_ACL).forPath(CHROOT + "/config/users");
+
+        addUser(start(1, LOGIN), "bob");
+
+        assertThat(acls(owner, CHROOT))
+                .containsEntry(CHROOT + "/config/users/alice", OPEN)
+                .containsEntry(CHROOT + "/config/users/bob", SECRET)
+                .containsEntry(CHROOT + "/brokers/ids/1", OPEN);
+    }
+
+    private static void addUser(BrokerServer broker, String name) throws Exception {
+        try (Admin admin = TestCluster.admin(broker)) {
+            var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+            admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(name, credential, PASSWORD)))
+                    .all()
+                    .get();
+        }
+    }
+
+    @Test
+    void aNodeWithoutALoginDoesNotStartInAProtectedCluster() {
+        start(1, SECURE);
+
+        assertThatThrownBy(() -> start(2, Map.of())).hasMessageContaining("NOAUTH");
+        assertThatThrownBy(() -> start(3, Map.of("regent.node.roles", "controller")))
+                .hasMessageContaining("NOAUTH");
     }
 
     @Test

@@ -82,7 +82,7 @@ final class NodeScenario {
         Candidacy candidacy = words.has("candidacy") ? Candidacy.valueOf(words.text("candidacy")) : Candidacy.ORDINARY;
         boolean observes = words.contains("observer");
         NodeSettings settings =
-                new NodeSettings(NODE, candidacy, false, TestSettings.DEFAULTS, false, 0, false, observes);
+                new NodeSettings(NODE, candidacy, false, Map.of(), TestSettings.DEFAULTS, false, 0, false, observes);
         membership = new Membership(settings, false, observes);
         election = new Election(settings);
     }

@@ -93,6 +93,7 @@ public final class BrokerAssembly {
     }
 
     private RunningNode start() {
+        config.requireLogDirs();
         CompletableFuture<ClusterConnection> connecting = connectToZooKeeper();
         CompletableFuture<InitialState> reading = readCluster(connecting);
         Policies policies = loadPlugins();

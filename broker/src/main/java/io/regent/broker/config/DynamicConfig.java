@@ -214,7 +214,7 @@ public final class DynamicConfig {
     }
 
     private void checkOne(String key, String value, boolean perBroker) {
-        keys.refusal(key, perBroker).ifPresent(why -> {
+        keys.refusalOfRequest(key, perBroker).ifPresent(why -> {
             throw new InvalidRequestException(why);
         });
         try {

@@ -182,6 +182,22 @@ class DynamicConfigTest {
     }
 
     @Test
+    void aClientCannotMakeAListenerReadAUrlButAStoredUrlStaysInForce() {
+        for (String name :
+                List.of("sasl.oauthbearer.jwks.endpoint.url", "oauthbearer.sasl.oauthbearer.token.endpoint.url")) {
+            String key = "listener.name.external." + name;
+            Map<String, String> stored = Map.of(key, "file:keys.json");
+            refused(stored, true, "only in server.properties");
+
+            DynamicConfig config = config();
+            config.update(Map.of(), stored);
+            config.check(stored, stored, true);
+            config.check(stored, Map.of(), true);
+            assertThat(config.layers().ofBroker()).isEqualTo(stored);
+        }
+    }
+
+    @Test
     void aLoginModuleThatLooksUpNamesIsRefused() {
         String key = "listener.name.external.plain.sasl.jaas.config";
         refused(Map.of(key, "com.sun.security.auth.module.JndiLoginModule required;"), true, "is not allowed");

@@ -8,6 +8,7 @@ import static org.apache.kafka.common.security.auth.SecurityProtocol.SASL_SSL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.regent.broker.BrokerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,8 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallback
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("thorough")
 class OAuthLoginTest {
@@ -60,8 +63,27 @@ class OAuthLoginTest {
         }
     }
 
-    @Test
-    void onlyATokenWithTheProvidersSignatureIssuerAndAudienceLogsIn() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"issuer", "audience"})
+    void aListenerWithTheProvidersKeysNeedsAnIssuerAndAnAudience(String claim) {
+        keys.putAll(Map.of(
+                "zookeeper.connect", "127.0.0.1:1",
+                "listeners", "PLAINTEXT://127.0.0.1:1,SASL_PLAINTEXT://127.0.0.1:2",
+                "sasl.oauthbearer.jwks.endpoint.url", directory.toUri().toString(),
+                "sasl.oauthbearer.expected.issuer", "provider",
+                "sasl.oauthbearer.expected.audience", "kafka"));
+        BrokerConfig.fromMap(keys);
+
+        keys.remove("sasl.oauthbearer.expected." + claim);
+        assertThatThrownBy(() -> BrokerConfig.fromMap(keys)).hasMessageContaining("sasl.oauthbearer.expected." + claim);
+
+        keys.put("sasl.enabled.mechanisms", "PLAIN");
+        BrokerConfig.fromMap(keys);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PREFIX + "oauthbearer.", ""})
+    void onlyATokenWithTheProvidersSignatureIssuerAndAudienceLogsIn(String prefixOfValidator) throws Exception {
         KeyPair provider = newKey();
         RSAPublicKey key = (RSAPublicKey) provider.getPublic();
         Path keySet = Files.writeString(
@@ -71,7 +93,7 @@ class OAuthLoginTest {
                                 base64(key.getModulus().toByteArray()),
                                 base64(key.getPublicExponent().toByteArray())));
         keys.put(
-                PREFIX + "oauthbearer.sasl.server.callback.handler.class",
+                prefixOfValidator + "sasl.server.callback.handler.class",
                 OAuthBearerValidatorCallbackHandler.class.getName());
         keys.put(PREFIX + "sasl.oauthbearer.jwks.endpoint.url", keySet.toUri().toString());
         keys.put(PREFIX + "oauthbearer.sasl.oauthbearer.expected.issuer", "provider");

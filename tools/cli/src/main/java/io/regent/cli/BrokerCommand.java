@@ -63,7 +63,11 @@ final class BrokerCommand implements Runnable {
 
     private static BrokerServer start(Path file, Map<String, String> overrides) {
         Service service = Service.ofThisProcess();
-        BrokerConfig config = service.parse(() -> load(file, overrides));
+        BrokerConfig config = service.parse(() -> {
+            BrokerConfig loaded = load(file, overrides);
+            loaded.requireLogDirs();
+            return loaded;
+        });
         if (config.hasBrokerRole()) {
             service.warnOfTemporary("log.dirs", config.logDirs());
         }

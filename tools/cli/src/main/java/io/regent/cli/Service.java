@@ -57,7 +57,7 @@ record Service(boolean enabled) {
                 || Throwables.getCausalChain(e).stream().anyMatch(UnknownHostException.class::isInstance);
     }
 
-    /** Kafka's default for log.dirs is in /tmp, so a file that was copied from Kafka may lead there. */
+    /** Kafka's sample file has a log.dirs in /tmp, so a file that was copied from Kafka may lead there. */
     void warnOfTemporary(String key, List<Path> directories) {
         for (Path directory : temporary(directories)) {
             LoggerFactory.getLogger(Service.class)

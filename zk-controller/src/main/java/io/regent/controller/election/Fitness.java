@@ -4,6 +4,8 @@ import io.regent.controller.port.BrokerSurvey;
 import io.regent.controller.port.BrokerSurvey.Cause;
 import io.regent.controller.port.BrokerSurvey.Permission;
 import io.regent.controller.port.KafkaVersion;
+import io.regent.controller.port.NodeSettings;
+import io.regent.controller.port.Protection;
 import io.regent.controller.port.Right;
 import io.regent.metadata.Endpoint;
 import io.regent.metadata.Finding;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -24,7 +27,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Judges from the surveys of the brokers whether a node can serve them. A running node and {@code regent check} both
  * use it.
  *
- * <p>Two kinds of findings make a node unfit:
+ * <p>Three kinds of findings make a node unfit:
  *
  * <ul>
  *   <li>Any broker is too old, or is migrating to KRaft. {@code /migration} alone proves nothing, since an abandoned
@@ -32,6 +35,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *   <li>A permission, certificate, login or listener does not match with the node's own broker, or with most brokers.
  *       If two nodes refuse only each other, nothing shows which is wrong, and the controller stays. A controller-only
  *       node is unfit if the cluster's only broker refuses it.
+ *   <li>The node is controller-only, and lacks a {@link Protection} that all brokers have.
  * </ul>
  */
 public final class Fitness {
@@ -48,6 +52,7 @@ public final class Fitness {
     public static final String TOO_OLD_FOR_BROKER_ROLE = "too-old-for-broker-role";
     public static final String RIGHTS_UNKNOWN = "rights-unknown";
     public static final String SETTINGS_UNKNOWN = "settings-unknown";
+    public static final String SETTING_DIFFERS = "setting-differs";
 
     public static final KafkaVersion OLDEST_CONTROLLED = new KafkaVersion(2, 4);
     public static final KafkaVersion OLDEST_BESIDE_BROKER = new KafkaVersion(3, 0);
@@ -115,6 +120,29 @@ public final class Fitness {
     }
 
     /**
+     * An error for each protection that a controller-only node lacks. {@code regent check} reports these errors among
+     * the other settings that differ.
+     *
+     * @param own see {@link NodeSettings#protections}
+     * @param described the brokers that have described their settings
+     */
+    static List<Finding> ofProtections(Map<Protection, String> own, List<BrokerSurvey> described) {
+        return Stream.of(Protection.values())
+                .filter(each -> own.containsKey(each) && each.isMissing(own.get(each), described))
+                .map(each -> new Finding(
+                        SETTING_DIFFERS,
+                        Level.ERROR,
+                        each.key() + " is " + (own.get(each).isEmpty() ? "unset" : own.get(each))
+                                + " on this node, but "
+                                + described.getFirst().setting(each.key()).orElseThrow() + " on "
+                                + names(described.subList(0, 1)) + ". All brokers protect the cluster better.",
+                        Optional.of(each.key()),
+                        described.stream().map(BrokerSurvey::id).toList(),
+                        "Give this node the brokers' value, and restart it."))
+                .toList();
+    }
+
+    /**
      * The finding for which the node should give up {@code /controller}, and let others go first in an election. A
      * lesser error only keeps the node from replacing a working controller.
      *
@@ -132,7 +160,9 @@ public final class Fitness {
                 .distinct()
                 .count();
         return Stream.concat(
-                        findings.stream().filter(finding -> UNSUPPORTED.contains(finding.code())),
+                        findings.stream()
+                                .filter(finding -> UNSUPPORTED.contains(finding.code())
+                                        || finding.code().equals(SETTING_DIFFERS)),
                         mismatches.stream()
                                 .filter(finding -> 2 * mismatched > brokers
                                         || finding.nodes().contains(nodeId)))

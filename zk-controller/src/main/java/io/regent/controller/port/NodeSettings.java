@@ -3,6 +3,7 @@ package io.regent.controller.port;
 import io.regent.controller.core.Controller;
 import io.regent.controller.core.decision.ControllerSettings;
 import io.regent.controller.core.decision.Term;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /**
@@ -12,6 +13,8 @@ import java.util.OptionalInt;
  * @param candidacy whether the node may become the controller
  * @param controllerOnly whether the node has only the controller role, and so no registration under
  *     {@code /brokers/ids}
+ * @param protections a controller-only node's own values, with an empty text for a key that is not set; none on a
+ *     broker
  * @param controller settings of the core
  * @param autoRebalance {@code auto.leader.rebalance.enable}
  * @param imbalanceCheckIntervalMs {@code leader.imbalance.check.interval.seconds}, in milliseconds
@@ -22,6 +25,7 @@ public record NodeSettings(
         int nodeId,
         Candidacy candidacy,
         boolean controllerOnly,
+        Map<Protection, String> protections,
         ControllerSettings controller,
         boolean autoRebalance,
         long imbalanceCheckIntervalMs,

@@ -49,7 +49,7 @@ class IncidentsTest extends PeerFixture {
 
     private void startNode(boolean onlyObserves) {
         NodeSettings settings = new NodeSettings(
-                1, Candidacy.ORDINARY, false, TestSettings.DEFAULTS, false, 300_000, false, onlyObserves);
+                1, Candidacy.ORDINARY, false, Map.of(), TestSettings.DEFAULTS, false, 300_000, false, onlyObserves);
         history.sightings().open();
         start(settings, term -> Core.of(settings.newController(term), Set::of));
         deliver(new StoreEvent.SessionStarted(), observed(1, 2, 3));

@@ -9,6 +9,7 @@ import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.StoreEvent;
 import io.regent.controller.status.ControllerMetrics;
 import io.regent.controller.status.TermHistory;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 
 /** A loop with fake ports and a fake clock, which runs on the test's thread. */
@@ -24,7 +25,16 @@ abstract class LoopFixture {
 
     void start(int nodeId, Candidacy candidacy, boolean autoRebalance, Core.Factory cores) {
         start(
-                new NodeSettings(nodeId, candidacy, false, TestSettings.DEFAULTS, autoRebalance, 300_000, false, false),
+                new NodeSettings(
+                        nodeId,
+                        candidacy,
+                        false,
+                        Map.of(),
+                        TestSettings.DEFAULTS,
+                        autoRebalance,
+                        300_000,
+                        false,
+                        false),
                 cores);
     }
 

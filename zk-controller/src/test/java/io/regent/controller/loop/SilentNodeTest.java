@@ -306,7 +306,8 @@ class SilentNodeTest extends PeerFixture {
     @Test
     void withUnsafeFailoverAKafkaBrokerBehindACutLosesItsLeaders() {
         start(
-                new NodeSettings(1, Candidacy.ORDINARY, false, TestSettings.DEFAULTS, false, 300_000, true, false),
+                new NodeSettings(
+                        1, Candidacy.ORDINARY, false, Map.of(), TestSettings.DEFAULTS, false, 300_000, true, false),
                 term -> core);
         deliver(new StoreEvent.SessionStarted(), observed(1, 2, 3, 4, 5));
         becomeActive();

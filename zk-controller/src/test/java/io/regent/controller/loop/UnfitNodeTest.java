@@ -13,12 +13,14 @@ import io.regent.controller.core.decision.TestSettings;
 import io.regent.controller.core.event.StoredHistory;
 import io.regent.controller.election.BrokerReachability;
 import io.regent.controller.election.BrokerSurveys;
+import io.regent.controller.election.Fitness;
 import io.regent.controller.election.NodeFitness;
 import io.regent.controller.port.BrokerSurvey;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.GivenSurveys;
 import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.Protection;
 import io.regent.controller.port.StoreEvent;
 import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
@@ -40,6 +42,7 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node stands back from a cluster that it cannot serve. */
@@ -58,6 +61,7 @@ class UnfitNodeTest extends LoopFixture {
     private final Map<Integer, CompletableFuture<BrokerSurvey>> slow = new HashMap<>();
 
     private int epoch;
+    private Map<Protection, String> protections = Map.of();
 
     private static BrokerRegistration broker(int id) {
         return GivenBrokers.broker(id, 100 + id, DATA, CONTROL);
@@ -90,7 +94,16 @@ class UnfitNodeTest extends LoopFixture {
                 CompletableFuture.completedFuture(
                         found.getOrDefault(broker.id(), GivenSurveys::kafka39).apply(broker)));
         start(
-                new NodeSettings(NODE, candidacy, controllerOnly, TestSettings.DEFAULTS, false, 300_000, false, false),
+                new NodeSettings(
+                        NODE,
+                        candidacy,
+                        controllerOnly,
+                        protections,
+                        TestSettings.DEFAULTS,
+                        false,
+                        300_000,
+                        false,
+                        false),
                 term -> new ScriptedCore());
         deliver(new StoreEvent.SessionStarted());
     }
@@ -419,6 +432,49 @@ class UnfitNodeTest extends LoopFixture {
         winElection();
         pass(RESIGNS_WITHIN_MS);
         assertThat(store.resignations).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AUTHORIZER, '', com.example.Authorizer",
+        "CREATE_POLICY, '', com.example.Policy",
+        "ALTER_POLICY, '', com.example.Policy",
+        "NO_DELETION, true, false",
+        "NO_AUTO_CREATION, true, false",
+        "REPLICATION_FACTOR, 2, 3"
+    })
+    void aNodeThatLacksAProtectionOfAllBrokersStaysAwayUntilOneBrokerHasItsValue(
+            Protection protection, String own, String ofBrokers) {
+        protections = Map.of(protection, own);
+        for (int id : List.of(1, 2, 3)) {
+            found.put(id, broker -> GivenSurveys.with(GivenSurveys.kafka39(broker), protection.key(), ofBrokers));
+        }
+        found.put(4, broker -> GivenSurveys.with(GivenSurveys.kafka39(broker), protection.key(), own));
+        join(Candidacy.PREFERRED);
+        pass(BrokerReachability.CHECK_MS);
+        assertThat(store.takenOverFrom).isEmpty();
+
+        winElection();
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).hasSize(1);
+
+        registered();
+        assertThat(findings()).as("while all brokers are down").containsExactly(Fitness.SETTING_DIFFERS);
+
+        registered(broker(1), broker(2), broker(4));
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatProtectsMoreThanTheBrokersTakesOver() {
+        protections = Map.of(Protection.REPLICATION_FACTOR, "3", Protection.NO_DELETION, "false");
+        for (int id : List.of(1, 2, 3)) {
+            found.put(id, broker -> GivenSurveys.with(GivenSurveys.kafka39(broker), "default.replication.factor", "2"));
+        }
+        join(Candidacy.PREFERRED);
+        pass(BrokerReachability.CHECK_MS);
+
+        assertThat(store.takenOverFrom).isNotEmpty();
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.regent.metadata.znode.RegentNodeZnodes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -87,6 +88,7 @@ public final class SimController {
                 node.id(),
                 node.role().candidacy(),
                 !node.role().isBroker(),
+                Map.of(),
                 new ControllerSettings(
                         world.isUncleanAllowed(),
                         2,

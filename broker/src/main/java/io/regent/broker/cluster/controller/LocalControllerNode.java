@@ -1,5 +1,6 @@
 package io.regent.broker.cluster.controller;
 
+import com.google.common.collect.Maps;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.RegentConfigs;
 import io.regent.broker.StartupException;
@@ -20,6 +21,7 @@ import io.regent.controller.core.healing.HealingSettings;
 import io.regent.controller.detect.HeartbeatTimeouts;
 import io.regent.controller.detect.SocketPeerWatch;
 import io.regent.controller.detect.history.SilenceMeter;
+import io.regent.controller.election.Fitness;
 import io.regent.controller.link.BrokerChannels;
 import io.regent.controller.link.JitWarmUp;
 import io.regent.controller.link.SimulatedTakeover;
@@ -29,6 +31,7 @@ import io.regent.controller.link.transport.LinkSettings;
 import io.regent.controller.port.Candidacy;
 import io.regent.controller.port.NodeSettings;
 import io.regent.controller.port.PeerWatch;
+import io.regent.controller.port.Protection;
 import io.regent.controller.status.LoopStatus;
 import io.regent.controller.status.UnreliablePeers;
 import io.regent.controller.zk.healing.Healer;
@@ -41,6 +44,8 @@ import io.regent.metadata.BrokerRegistration;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.Finding;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -121,6 +126,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 self.id(),
                 candidacy(config),
                 !config.hasBrokerRole(),
+                protections(config),
                 controllerSettings,
                 config.autoLeaderRebalanceEnable(),
                 TimeUnit.SECONDS.toMillis(config.leaderImbalanceCheckIntervalSeconds()),
@@ -178,6 +184,14 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 recorder,
                 metadata,
                 listener -> node(registration.withEndpoints(nodeRegistration.advertised()), listener));
+    }
+
+    /** See {@link NodeSettings#protections}. */
+    public static Map<Protection, String> protections(BrokerConfig config) {
+        return Maps.toMap(config.hasBrokerRole() ? List.of() : List.of(Protection.values()), each -> {
+            Object value = config.get(each.key());
+            return value instanceof Class<?> plugin ? plugin.getName() : Objects.toString(value, "");
+        });
     }
 
     public static ControllerSettings controllerSettings(BrokerConfig config) {
@@ -267,6 +281,20 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 .map(Finding::code)
                 .distinct()
                 .toList();
+    }
+
+    /** The protections that all brokers have, and this controller-only node lacks. */
+    public List<Protection> missingProtections() {
+        return node.status().findings().stream()
+                .filter(finding -> finding.code().equals(Fitness.SETTING_DIFFERS))
+                .flatMap(finding -> finding.key().flatMap(Protection::ofKey).stream())
+                .toList();
+    }
+
+    /** The finding for which this node lets others be the controller. */
+    public Optional<Finding> disqualification(int nodeId) {
+        LoopStatus seen = node.status();
+        return seen.registered().flatMap(brokers -> Fitness.disqualification(nodeId, seen.findings(), brokers.size()));
     }
 
     /** As {@link ZkStore#incompatibleNodes}. */

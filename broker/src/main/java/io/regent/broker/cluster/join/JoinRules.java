@@ -1,6 +1,5 @@
 package io.regent.broker.cluster.join;
 
-import com.google.common.base.Strings;
 import io.regent.broker.cluster.TieredReplicaRule;
 import io.regent.broker.cluster.join.StoredFacts.LogDir;
 import io.regent.broker.cluster.join.StoredFacts.Trace;
@@ -134,15 +133,17 @@ public final class JoinRules {
                                 : "set version=0 and rename node.id to broker.id in their meta.properties."));
     }
 
+    /** An empty value is the operator's consent, with which a rolling restart can remove the authorizer. */
     private void checkAcls() {
         String key = ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG;
-        if (facts.has(Trace.ACLS) && Strings.isNullOrEmpty(facts.config().getString(key))) {
+        if (facts.has(Trace.ACLS) && !facts.config().given().containsKey(key)) {
             add(
                     "acls-not-enforced",
-                    Level.WARNING,
+                    Level.ERROR,
                     key,
-                    "The cluster has ACLs, but this node has no authorizer, so it allows every request.",
-                    "Set " + key + " as on the other brokers, unless the ACLs are obsolete.");
+                    "The cluster has ACLs, but this node has no authorizer, so it would allow every request.",
+                    "Set " + key
+                            + " as on the other brokers. If the ACLs are obsolete, set that key to an empty value.");
         }
     }
 

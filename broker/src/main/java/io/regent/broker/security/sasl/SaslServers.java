@@ -1,5 +1,6 @@
 package io.regent.broker.security.sasl;
 
+import io.regent.broker.config.TokenValidation;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.authenticator.SaslServerAuthenticator;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
-import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServerProvider;
@@ -46,10 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SaslServers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SaslServers.class);
-
-    private static final String TOKEN_VALIDATOR_KEY =
-            ListenerName.saslMechanismPrefix(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)
-                    + BrokerSecurityConfigs.SASL_SERVER_CALLBACK_HANDLER_CLASS_CONFIG;
 
     private final ListenerName listener;
     private final SecurityProtocol protocol;
@@ -82,8 +78,9 @@ public final class SaslServers implements AutoCloseable {
         mechanisms.forEach(mechanism -> entries.put(mechanism, JaasEntries.load(listener, mechanism, values)));
         builder = new Builder(entries, credentials);
         Map<String, Object> handlerValues = new HashMap<>(values);
-        if (SignedTokenValidator.replaces(values.get(TOKEN_VALIDATOR_KEY))) {
-            handlerValues.put(TOKEN_VALIDATOR_KEY, SignedTokenValidator.class);
+        Class<?> validator = new TokenValidation(values).validator();
+        if (SignedTokenValidator.replaces(validator)) {
+            handlerValues.put(TokenValidation.VALIDATOR_KEY, SignedTokenValidator.class);
         }
         builder.logIn(handlerValues);
         // Check the mechanisms only after the login, since login modules register their mechanisms when they are
@@ -100,8 +97,14 @@ public final class SaslServers implements AutoCloseable {
                         JaasEntries.key(listener, mechanism));
             }
         }
-        if (mechanisms.contains(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)) {
-            warnOfUnverifiedTokens(values);
+        if (mechanisms.contains(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)
+                && validator.equals(OAuthBearerUnsecuredValidatorCallbackHandler.class)) {
+            LOG.warn(
+                    "Listener {} accepts unsigned OAUTHBEARER tokens, so anybody can log in as any user. Set {}, and remove any {}{}.",
+                    listener.value(),
+                    SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL,
+                    listener.configPrefix(),
+                    TokenValidation.VALIDATOR_KEY);
         }
     }
 
@@ -135,29 +138,6 @@ public final class SaslServers implements AutoCloseable {
         return Collections.list(Sasl.getSaslServerFactories()).stream()
                 .flatMap(factory -> Arrays.stream(factory.getMechanismNames(Map.of())))
                 .anyMatch(mechanism::equals);
-    }
-
-    private void warnOfUnverifiedTokens(Map<String, Object> values) {
-        Object validator = values.get(TOKEN_VALIDATOR_KEY);
-        if (validator == null || validator.equals(OAuthBearerUnsecuredValidatorCallbackHandler.class)) {
-            LOG.warn(
-                    "Listener {} accepts unsigned OAUTHBEARER tokens, so anybody can log in as any user. Set {}{} to a validator such as {}.",
-                    listener.value(),
-                    listener.configPrefix(),
-                    TOKEN_VALIDATOR_KEY,
-                    OAuthBearerValidatorCallbackHandler.class.getName());
-        } else if (validator instanceof Class<?> named
-                && OAuthBearerValidatorCallbackHandler.class.isAssignableFrom(named)) {
-            for (String claim : List.of(
-                    SaslConfigs.SASL_OAUTHBEARER_EXPECTED_ISSUER, SaslConfigs.SASL_OAUTHBEARER_EXPECTED_AUDIENCE)) {
-                if (values.get(claim) == null && values.get("oauthbearer." + claim) == null) {
-                    LOG.warn(
-                            "Listener {} may accept OAUTHBEARER tokens that were signed for another service. Set {}.",
-                            listener.value(),
-                            claim);
-                }
-            }
-        }
     }
 
     /** @param tlsSession the established TLS session, for the principal builder */

@@ -28,9 +28,8 @@ public final class SignedTokenValidator extends OAuthBearerValidatorCallbackHand
     private volatile AccessTokenValidator validator;
 
     /** Whether this is Kafka's class, under its present or its former name. */
-    static boolean replaces(Object handler) {
-        return handler instanceof Class<?> named
-                && OAuthBearerValidatorCallbackHandler.class.isAssignableFrom(named)
+    static boolean replaces(Class<?> named) {
+        return OAuthBearerValidatorCallbackHandler.class.isAssignableFrom(named)
                 && named.getName().startsWith(OAuthBearerValidatorCallbackHandler.class.getPackageName() + ".");
     }
 

@@ -29,13 +29,25 @@ public final class ClusterAcls {
     private ClusterAcls() {}
 
     /**
-     * Returns the settings with which a node creates Kafka's znodes. They are unchanged if there is no cluster yet.
+     * Returns the settings with which a node creates Kafka's znodes. If only the credentials are protected, it protects
+     * only secrets.
      *
      * @throws ZkUnreachableException if ZooKeeper refuses, or does not respond in time
      */
     public static ZkSettings forKafkasZnodes(ZkSettings settings) {
-        return settings.settingAcls(
-                following(settings, List.of(BrokerZnode.PARENT)).security().setsAcls());
+        if (!settings.security().hasIdentity()) {
+            return settings;
+        }
+        return AclSession.call(settings, session -> {
+            Optional<Boolean> isClusterOpen = session.isOpen(BrokerZnode.PARENT);
+            if (isClusterOpen.isPresent() && !isClusterOpen.get()) {
+                return settings.settingAcls(true);
+            }
+            if (!session.isOpen(ConfigZnode.EntityType.USERS.parent()).orElse(true)) {
+                return settings.with(settings.security().settingAcls(true).protectingOnlySecrets());
+            }
+            return isClusterOpen.isPresent() ? settings.settingAcls(false) : settings;
+        });
     }
 
     /**

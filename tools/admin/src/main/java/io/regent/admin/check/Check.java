@@ -147,6 +147,7 @@ public final class Check {
     private CheckReport run() {
         Optional<Observation> seen = observe();
         findings.addAll(NodeChecks.warnings(config));
+        findings.addAll(NodeChecks.logDirs(config));
         findings.addAll(NodeChecks.certificates(current, Instant.now()));
         findings.addAll(NodeChecks.zooKeeperCertificates(zooKeeper.security(), Instant.now()));
         findings.addAll(

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigException;
 
 /** Checks what a node needs on its own machine: stores, ports and host names. Blocks on files and on name lookups. */
 final class NodeChecks {
@@ -70,6 +71,15 @@ final class NodeChecks {
                 .map(warning ->
                         Findings.ofMessage("config-warning", Level.WARNING, warning, "Correct or remove the setting."))
                 .toList();
+    }
+
+    static List<Finding> logDirs(BrokerConfig config) {
+        try {
+            config.requireLogDirs();
+            return List.of();
+        } catch (ConfigException unnamed) {
+            return invalid(unnamed);
+        }
     }
 
     static List<Finding> certificates(BrokerConfig config, Instant now) {

@@ -1,7 +1,9 @@
 package io.regent.admin.check;
 
+import io.regent.broker.cluster.controller.LocalControllerNode;
 import io.regent.broker.config.AuthorizerKeys;
 import io.regent.broker.config.SynonymBug;
+import io.regent.controller.election.Fitness;
 import io.regent.controller.port.BrokerSurvey;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
@@ -49,6 +51,7 @@ final class SettingChecks {
     private static final List<Setting> SETTINGS = List.of(
             new Setting(UNCLEAN, "whether a replica that lacks records may become the leader", "true"::equals),
             new Setting(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG, "whether topics can be deleted", "true"::equals),
+            new Setting(ServerLogConfigs.AUTO_CREATE_TOPICS_ENABLE_CONFIG, "whether topics are auto-created"),
             new Setting(POLICY, "which new topics are refused"),
             new Setting(ReplicationConfigs.DEFAULT_REPLICATION_FACTOR_CONFIG, "how many replicas a new topic has"),
             new Setting(ServerLogConfigs.NUM_PARTITIONS_CONFIG, "how many partitions a new topic has"),
@@ -158,9 +161,9 @@ final class SettingChecks {
         // Scripts rely on the exit code, which a difference has never changed for a broker-only node.
         boolean isError = !isShared
                 && seen.config().hasControllerRole()
-                && setting.isHarmful().test(own);
+                && (setting.isHarmful().test(own) || disqualifies(key, seen, described));
         return Optional.of(new Finding(
-                isShared ? "setting-mixed" : "setting-differs",
+                isShared ? "setting-mixed" : Fitness.SETTING_DIFFERS,
                 isError ? Level.ERROR : Level.WARNING,
                 key + ", which decides " + setting.decides() + ", is " + own + " on this node, and " + theirs + ".",
                 Optional.of(key),
@@ -169,8 +172,15 @@ final class SettingChecks {
                         + where));
     }
 
+    /** Whether the running node would let others be the controller because of this key. */
+    private static boolean disqualifies(String key, Observation seen, List<BrokerSurvey> described) {
+        return LocalControllerNode.protections(seen.config()).entrySet().stream()
+                .anyMatch(own -> own.getKey().key().equals(key) && own.getKey().isMissing(own.getValue(), described));
+    }
+
     private static String configured(Observation seen, String key) {
-        return Objects.toString(seen.config().get(key), "");
+        Object value = seen.config().get(key);
+        return value instanceof Class<?> plugin ? plugin.getName() : Objects.toString(value, "");
     }
 
     /** The same text for values that mean the same. */

@@ -121,4 +121,19 @@ class SettingChecksTest {
 
         assertThat(findings()).isEmpty();
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "create.topic.policy.class.name, com.example.Policy",
+        "alter.config.policy.class.name, com.example.Policy",
+        "auto.create.topics.enable, false",
+        "default.replication.factor, 3"
+    })
+    void aProtectionThatAControllerOnlyNodeLacksIsAnErrorExceptInARollingChange(String key, String brokers) {
+        given.with("regent.node.roles", "controller").kafka(1, Map.of(key, brokers));
+        assertThat(only()).extracting(Finding::key, Finding::level).containsExactly(Optional.of(key), Level.ERROR);
+
+        given.kafka(2, Map.of());
+        assertThat(only().level()).isEqualTo(Level.WARNING);
+    }
 }

@@ -19,6 +19,7 @@ import io.regent.admin.operations.Polling;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.broker.health.DownServers;
+import io.regent.broker.health.UnfitController;
 import io.regent.cli.client.ClientOptions;
 import io.regent.cli.client.RequestTimeout;
 import io.regent.cli.common.CommandHelp;
@@ -53,8 +54,8 @@ import picocli.CommandLine.Spec;
  * only with the brokers' or the super user's login. It needs no login otherwise, so a ZooKeeper that requires one logs
  * an error for it. If the search does not end in time, the exit code does not change.
  *
- * <p>While a broker is down, the command also reads the registrations and the maintenance marks, under the same
- * condition for TLS. Without a login and without {@code --zookeeper}, it omits that if the broker shows
+ * <p>While a broker is down or there is no problem, the command also reads the registrations and the maintenance marks,
+ * under the same condition for TLS. Without a login and without {@code --zookeeper}, it omits that if the broker shows
  * {@code zookeeper.set.acl=true} or a login of its own.
  *
  * <p>With {@code --wait} the command repeats the check, so it may be started before the brokers. Only problems and
@@ -105,6 +106,9 @@ public final class HealthCommand implements Callable<Integer> {
 
     /** The share that each look into ZooKeeper gets after all else is done, as a firewall may hide ZooKeeper. */
     private static final int ZNODES_PERCENT = 25;
+
+    /** The share for the controller-only nodes that stand by, which are asked last. */
+    private static final int STANDBY_PERCENT = 10;
 
     /** The default limit of {@code --wait}, which is also that of {@code regent maintenance}. */
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(10);
@@ -252,6 +256,10 @@ public final class HealthCommand implements Callable<Integer> {
         }
         List<HealthFinding> warnings =
                 new ArrayList<>(cluster.map(ClusterHealth::warnings).orElse(List.of()));
+        if (problems.isEmpty()) {
+            registry.join()
+                    .ifPresent(known -> warnings.addAll(unfitStandbys(known, cluster.orElseThrow(), destination)));
+        }
         if (zooKeeper.orElse(false)) {
             addMissingServers(target.local().orElseThrow(), warnings);
         }
@@ -267,9 +275,27 @@ public final class HealthCommand implements Callable<Integer> {
                         .with("zooKeeperReachable", zooKeeper));
     }
 
-    /** Reads the registrations and marks if a broker is down, since they may show that a start is not what it needs. */
+    /** Asks the controller-only nodes that the metadata does not list whether they could serve as controller. */
+    private List<HealthFinding> unfitStandbys(Registry registry, ClusterHealth health, Destination destination) {
+        List<String> addresses = registry.nodes().values().stream()
+                .filter(Registry.Member::isControllerOnly)
+                .flatMap(node -> node.listener().stream())
+                .filter(node -> !health.live().contains(node.id()))
+                .map(Contact::addressOf)
+                .toList();
+        return HealthReports.request(addresses, destination.settings(), shareOfTimeout(STANDBY_PERCENT))
+                .warnings()
+                .stream()
+                .filter(warning -> warning.code().equals(UnfitController.KIND.code()))
+                .toList();
+    }
+
+    /**
+     * Reads the registrations and marks. If a broker is down, they may show that a start is not what it needs. In a
+     * healthy cluster, they show the controller-only nodes.
+     */
     private CompletableFuture<Optional<Registry>> registry(ClusterHealth health, ClientOptions.Target target) {
-        if (health.down().isEmpty()) {
+        if (health.down().isEmpty() && !health.problems().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return Background.start(

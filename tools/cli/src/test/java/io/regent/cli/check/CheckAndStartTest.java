@@ -118,15 +118,26 @@ class CheckAndStartTest {
     }
 
     @Test
+    void aclsRefuseANodeWhoseFileDoesNotNameTheAuthorizer() throws Exception {
+        cluster.write("/kafka-acl/Topic/orders", "{}");
+
+        assertThat(objections(check())).containsExactly("ERROR acls-not-enforced");
+        assertThat(cluster.check().codes()).contains("ERROR acls-not-enforced");
+        assertThatThrownBy(this::start)
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining("authorizer.class.name");
+    }
+
+    @Test
     void whatMayBeLeftOverIsAWarningAndTheBrokerStarts() throws Exception {
         aclsAndTokens();
+        cluster.common.put("authorizer.class.name", "");
         migration(120);
         topic("ancient", 1, Map.of("message.format.version", "0.10.2"));
         cluster.write(TopicZnode.path("ancient"), "{\"version\":1,\"partitions\":{\"0\":[1]}}");
 
         assertThat(objections(check()))
                 .containsExactlyInAnyOrder(
-                        "WARNING acls-not-enforced",
                         "WARNING tokens-not-accepted",
                         "WARNING kraft-has-metadata",
                         "WARNING old-protocol",

@@ -62,7 +62,7 @@ final class CheckedCluster implements AutoCloseable {
 
     private final Path directory;
     private final InProcessServer server;
-    private final Map<String, String> common = new HashMap<>();
+    final Map<String, String> common = new HashMap<>();
     private final List<BrokerServer> brokers = new ArrayList<>();
     final CuratorFramework zooKeeper;
 

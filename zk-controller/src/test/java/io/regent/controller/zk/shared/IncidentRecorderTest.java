@@ -11,6 +11,7 @@ import io.regent.metadata.IncidentLog;
 import io.regent.metadata.znode.IncidentsZnode;
 import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZkSession;
+import java.util.Map;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,8 @@ class IncidentRecorderTest {
 
     private static IncidentRecorder elected(ZkSession session, Sightings sightings) {
         IncidentRecorder recorder = new IncidentRecorder(
-                new NodeSettings(1, Candidacy.ORDINARY, false, TestSettings.DEFAULTS, false, 300_000, false, false),
+                new NodeSettings(
+                        1, Candidacy.ORDINARY, false, Map.of(), TestSettings.DEFAULTS, false, 300_000, false, false),
                 sightings,
                 session);
         recorder.start();

@@ -24,6 +24,7 @@ import io.regent.zk.client.ZooKeeperSession;
 import io.regent.zk.cluster.ClusterZnodes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.requests.LeaderAndIsrRequest;
@@ -94,7 +95,8 @@ class PreferredTermTest {
         Optional<BrokerRegistration> unregistered =
                 onlyRules ? Optional.of(registration(id, listener.port())) : Optional.empty();
         ControllerNode controller = zk.own(new ControllerNode(
-                new NodeSettings(id, candidacy, onlyRules, TestSettings.DEFAULTS, false, 300_000, false, false),
+                new NodeSettings(
+                        id, candidacy, onlyRules, Map.of(), TestSettings.DEFAULTS, false, 300_000, false, false),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
                         new LinkSettings(id, speaksTo, 5_000, 100_000_000, unregistered),

@@ -56,7 +56,7 @@ record TestNode(
         BrokerRegistrar registrar = new BrokerRegistrar(session, BrokerZnode.PARENT, epoch -> {});
         registrar.register(registration(id, broker.port())).get(10, TimeUnit.SECONDS);
         ControllerNode controller = zk.own(new ControllerNode(
-                new NodeSettings(id, Candidacy.ORDINARY, false, settings, false, 300_000, false, false),
+                new NodeSettings(id, Candidacy.ORDINARY, false, Map.of(), settings, false, 300_000, false, false),
                 new ZkStore(session, id, registrar::isRegistered),
                 new BrokerChannels(
                         new LinkSettings(id, "PLAINTEXT", 5_000, 100_000_000, Optional.empty()),

@@ -5,7 +5,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.server.config.ServerLogConfigs;
 
 /** Parses {@code log.dirs}. Stateless; any thread. */
@@ -16,6 +18,24 @@ public final class LogDirList {
     public static List<Path> of(AbstractConfig config) {
         String dirs = config.getString(ServerLogConfigs.LOG_DIRS_CONFIG);
         return parse(dirs == null ? config.getString(ServerLogConfigs.LOG_DIR_CONFIG) : dirs, Path.of(""));
+    }
+
+    /**
+     * Refuses to begin new logs in Kafka's default directory, which is in /tmp. A broker that has run there may
+     * continue.
+     *
+     * @param keys the keys of the broker's configuration
+     * @param dirs the directories that it would use
+     * @throws ConfigException naming the key
+     */
+    public static void requireNamed(Set<String> keys, List<Path> dirs) {
+        boolean isNamed =
+                keys.contains(ServerLogConfigs.LOG_DIRS_CONFIG) || keys.contains(ServerLogConfigs.LOG_DIR_CONFIG);
+        if (!isNamed && dirs.stream().noneMatch(dir -> Files.exists(dir.resolve(DirectoryIdentity.FILE_NAME)))) {
+            throw new ConfigException(
+                    ServerLogConfigs.LOG_DIRS_CONFIG + " must be set. The records would otherwise go to "
+                            + dirs.getFirst() + ", which many systems empty at each boot");
+        }
     }
 
     /**

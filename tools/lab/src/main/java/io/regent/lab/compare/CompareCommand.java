@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Measure Regent and Apache Kafka side by side on this machine.",
             "Without a subcommand, compares startup time, memory, five drills and stored metadata for"
-                    + " Regent, Kafka in ZooKeeper mode and Kafka in KRaft mode, one cluster at a time. Exits 1 if a record is lost, or a cluster does not start or recover.",
+                    + " Regent, Kafka in ZooKeeper mode and Kafka in KRaft mode, one cluster at a time. Exits 1 if a record is lost, duplicated or reordered, or if a cluster does not start or recover.",
             "",
             "Without --kafka-home and --kraft-home, a source checkout downloads Apache Kafka with Maven."
         },

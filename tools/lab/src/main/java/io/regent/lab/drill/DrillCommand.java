@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
             "Kill the controller under load (or inject another --fault), show the failover timeline, and"
                     + " verify that no acknowledged record is lost.",
             "Without --bootstrap-server, the drill starts a temporary cluster and deletes it afterwards. Exits 1 if"
-                    + " a record is lost, or if the cluster does not recover or does not behave as expected. With --dry-run it only checks the options and the drill file, and lists the faults.",
+                    + " a record is lost, if one is duplicated or reordered with acks=all, or if the cluster does not recover or does not behave as expected. With --dry-run it only checks the options and the drill file, and lists the faults.",
             "",
             "On an existing cluster: --bootstrap-server HOST:PORT --kill-command 'ssh {host} pkill -9 -f kafka.Kafka'. The"
                     + " shell runs the commands with {id}, {host} and {port} substituted. The same values are in the"

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
             "The clusters run one at a time on this machine, with default settings, up to 1 GB of heap per"
                     + " broker, both JIT compilers and the same load. In each, the drill kills brokers with kill -9"
                     + " and restarts them, or injects another --fault. In KRaft mode every broker is also a controller,"
-                    + " and the drill kills the quorum leader. Exits 1 if a record is lost, or if a cluster does not"
+                    + " and the drill kills the quorum leader. Exits 1 if a record is lost, if one is duplicated or reordered with acks=all, or if a cluster does not"
                     + " recover or misses a limit of the drill.",
             "",
             "Without --kafka-home and --kraft-home, a source checkout downloads Apache Kafka with Maven into"

@@ -59,15 +59,21 @@ public record DrillResult(
     }
 
     /**
-     * Whether no acknowledged record is lost, the log holds no foreign records, transactions and groups passed their
-     * checks, and the cluster always recovered.
+     * Whether no acknowledged record is lost, the log holds no foreign records, idempotence held, transactions and
+     * groups passed their checks, and the cluster always recovered.
      */
     public boolean unharmed() {
         return verdict.nothingLost()
                 && verdict.foreign() == 0
+                && !breaksIdempotence()
                 && transfers.map(TransferVerdict::passed).orElse(true)
                 && groups.map(GroupVerdict::passed).orElse(true)
                 && recovered();
+    }
+
+    /** Whether records were duplicated or reordered, although their producer is idempotent. */
+    boolean breaksIdempotence() {
+        return workload.acks().isIdempotent() && (verdict.duplicated() > 0 || verdict.reordered() > 0);
     }
 
     /** Whether the cluster is unharmed, and behaved as expected. */

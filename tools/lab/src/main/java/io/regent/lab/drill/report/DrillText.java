@@ -49,6 +49,10 @@ public final class DrillText {
         if (result.verdict().foreign() > 0) {
             return "FAILED: the log contains records that this drill did not write to it.";
         }
+        if (result.breaksIdempotence()) {
+            return "FAILED: the log has " + result.verdict().duplicated() + " duplicated and "
+                    + result.verdict().reordered() + " reordered records, although the producer is idempotent.";
+        }
         if (!result.recovered()) {
             return "FAILED: the cluster did not recover in time.";
         }

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DrillTextTest {
     private static final long MS = 1_000_000;
@@ -30,11 +32,15 @@ class DrillTextTest {
             new DrillWorkload("t", 1, 2, (short) 3, 2, 200, Acks.ALL, false, false);
 
     private static DrillResult result(RecordAudit verdict, boolean recovered) {
+        return result(WORKLOAD, verdict, recovered);
+    }
+
+    private static DrillResult result(DrillWorkload workload, RecordAudit verdict, boolean recovered) {
         RoundResult round = round(160, recovered);
         return new DrillResult(
                 "c",
                 Optional.empty(),
-                WORKLOAD,
+                workload,
                 List.of(round),
                 List.of(10 * MS, 160 * MS),
                 verdict,
@@ -162,6 +168,23 @@ class DrillTextTest {
         assertThat(result(verdict(0, 1), true).passed()).isFalse();
         assertThat(result(verdict(0, 0), false).passed()).isFalse();
         assertThat(DrillText.conclusion(result(verdict(1, 0), true))).startsWith("FAILED: 1 acknowledged");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 0", "0, 3"})
+    void duplicatedOrReorderedRecordsFailOnlyADrillWithAnIdempotentProducer(long duplicated, long reordered) {
+        RecordAudit verdict =
+                new RecordAudit(100, new RecordAudit.Unknown(0, 0), 0, 0, duplicated, reordered, 0, List.of());
+        DrillResult idempotent = result(verdict, true);
+        DrillResult withAcksOne =
+                result(new DrillWorkload("t", 1, 2, (short) 3, 2, 200, Acks.LEADER, false, false), verdict, true);
+
+        assertThat(idempotent.passed()).isFalse();
+        assertThat(DrillText.conclusion(idempotent))
+                .startsWith("FAILED")
+                .contains(duplicated + " duplicated and " + reordered + " reordered");
+        assertThat(withAcksOne.passed()).isTrue();
+        assertThat(DrillText.conclusion(withAcksOne)).isEqualTo("Nothing acknowledged was lost.");
     }
 
     @Test

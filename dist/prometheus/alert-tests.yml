@@ -264,6 +264,30 @@ tests:
           - exp_labels: {job: kafka, severity: critical}
             exp_annotations: {runbook_url: "docs/guide/runbook.md#regentclusterdown", summary: "No node of the cluster can be scraped. Start the nodes, or check the scrape job."}
 
+  # One job scrapes two clusters, each with its own controller. Then one of them stops.
+  - interval: 1m
+    input_series:
+      - {series: 'kafka_server_health_findingcount{job="pods",namespace="shop",instance="host1"}', values: 0x19 stale}
+      - {series: 'kafka_server_health_findingcount{job="pods",namespace="bank",instance="host2"}', values: 0x40}
+      - {series: 'kafka_controller_kafkacontroller_activecontrollercount{job="pods",namespace="shop",instance="host1"}', values: 1x19 stale}
+      - {series: 'kafka_controller_kafkacontroller_activecontrollercount{job="pods",namespace="bank",instance="host2"}', values: 1x40}
+      - {series: 'regent_health_findings{job="pods",namespace="shop",instance="host1",code="leader-fenced"}', values: 1x19 stale}
+      - {series: 'regent_health_findings{job="pods",namespace="bank",instance="host2",code="leader-fenced"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: RegentNoSingleController, eval_time: 10m}
+      - alertname: RegentWritesBlocked
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: pods, namespace: shop, severity: critical, code: leader-fenced}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentwritesblocked", summary: "Partitions take no writes (leader-fenced). Run regent health, and check host1."}
+          - exp_labels: {job: pods, namespace: bank, severity: critical, code: leader-fenced}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentwritesblocked", summary: "Partitions take no writes (leader-fenced). Run regent health, and check host2."}
+      - alertname: RegentClusterDown
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: pods, namespace: shop, severity: critical}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentclusterdown", summary: "No node of the cluster can be scraped. Start the nodes, or check the scrape job."}
+
   # No node has ever responded.
   - interval: 1m
     input_series:

@@ -41,6 +41,17 @@ class AlertRulesTest {
                 .hasSameElementsAs(find("alert: (\\w+)", Files.readString(RULES)));
     }
 
+    /** The Prometheus Operator routes an alert by its namespace, and one job may scrape the clusters of several. */
+    @Test
+    void everyRuleKeepsTheNamespace() throws IOException {
+        String expressions = String.join("\n", find("expr: (.*)", Files.readString(RULES)));
+
+        assertThat(find("\\b(?:by|on) ?\\(([^)]+)\\)", expressions))
+                .isNotEmpty()
+                .allMatch(labels -> labels.startsWith("job, namespace"));
+        assertThat(expressions).doesNotContainPattern("\\b(sum|min|max|avg|count)\\b(?! by \\(job)");
+    }
+
     @Test
     @Tag("thorough")
     void everyAlertFiresOnlyWhenItsFaultLasts(@TempDir Path directory) throws Exception {

@@ -61,8 +61,6 @@ dataDir: /data/data
 {{- range until (int .Values.zookeeper.replicas) }}
 server.{{ add1 . }}: {{ include "regent.fullname" $ }}-zookeeper-{{ . }}.{{ include "regent.domain" $ }}:2888:3888
 {{- end }}
-# Otherwise two servers with new volumes could elect each other, and the third would drop its data.
-regent.empty.server.waits: true
 {{- end }}
 # A pod cannot bind the address of its Service.
 quorumListenOnAllIPs: true

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class ZooKeeperConfig extends QuorumPeerConfig {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConfig.class);
 
-    /** The key that makes a member of an ensemble a {@link CautiousPeer}. */
+    /** Unless this key is false, a member of an ensemble is a {@link CautiousPeer}. */
     static final String EMPTY_SERVER_WAITS = "regent.empty.server.waits";
 
     private static final List<String> DIRECTORIES = List.of("dataDir", "dataLogDir");
@@ -67,7 +67,6 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
             throw new CommandFailure(saved.withWarnings("invalid ZooKeeper configuration: " + reason(e)), e);
         }
         saved.warnings().forEach(LOG::warn);
-        warningOfEmptyServers().ifPresent(LOG::warn);
     }
 
     private void parseValues() throws IOException, ConfigException {
@@ -83,25 +82,13 @@ public final class ZooKeeperConfig extends QuorumPeerConfig {
         if (getClientPortAddress() == null && getSecureClientPortAddress() == null) {
             throw new ConfigException("clientPort is not set, nor is secureClientPort");
         }
-        if (!read.getProperty(EMPTY_SERVER_WAITS, "false").trim().matches("(?i)true|false")) {
+        if (!read.getProperty(EMPTY_SERVER_WAITS, "true").trim().matches("(?i)true|false")) {
             throw new ConfigException(EMPTY_SERVER_WAITS + " must be true or false");
         }
     }
 
-    /** An upgrade keeps the operator's file, which may lack the key. With two voters, every quorum includes both. */
-    Optional<String> warningOfEmptyServers() {
-        if (read.containsKey(EMPTY_SERVER_WAITS)
-                || !isDistributed()
-                || getQuorumVerifier().getVotingMembers().size() < 3) {
-            return Optional.empty();
-        }
-        return Optional.of("Servers that have lost their disks can form a quorum, and erase the others' data. Set "
-                + EMPTY_SERVER_WAITS + "=true on all servers to prevent that, or false to end this warning.");
-    }
-
     boolean emptyServerWaits() {
-        return Boolean.parseBoolean(
-                read.getProperty(EMPTY_SERVER_WAITS, "false").trim());
+        return Boolean.parseBoolean(read.getProperty(EMPTY_SERVER_WAITS, "true").trim());
     }
 
     /**

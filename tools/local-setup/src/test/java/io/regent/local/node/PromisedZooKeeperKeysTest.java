@@ -35,7 +35,7 @@ class PromisedZooKeeperKeysTest {
     }
 
     @Test
-    void anEmptyServerWaitsOnlyIfItsKeyIsTrue() throws IOException {
+    void anEmptyServerWaitsUnlessItsKeyIsFalse() throws IOException {
         table.section(WAITS)
                 .check(List.of(
                         "the default is " + waits(Map.of()),

@@ -126,21 +126,6 @@ class ZooKeeperConfigTest {
     }
 
     @Test
-    void anEnsembleIsWarnedUntilItsFileSaysWhetherEmptyServersWait() throws IOException {
-        file("myid", "2", StandardCharsets.UTF_8);
-        String common = "dataDir=" + directory + "\ninitLimit=10\nsyncLimit=5\n";
-        Path ensemble = file("zoo.cfg", common + MEMBERS, StandardCharsets.UTF_8);
-        Path alone = file("alone.cfg", common + "clientPort=2181\n", StandardCharsets.UTF_8);
-
-        assertThat(parsed(ensemble, Map.of()).warningOfEmptyServers().orElse(""))
-                .contains("regent.empty.server.waits=true");
-        assertThat(parsed(ensemble, Map.of("regent.empty.server.waits", "false"))
-                        .warningOfEmptyServers())
-                .isEmpty();
-        assertThat(parsed(alone, Map.of()).warningOfEmptyServers()).isEmpty();
-    }
-
-    @Test
     void aMistypedValueDoesNotSwitchOffTheWaitOfEmptyServers() throws IOException {
         Path file = file("zoo.cfg", "dataDir=" + directory + "\nclientPort=2181\n", StandardCharsets.UTF_8);
         assertThatThrownBy(() -> parsed(file, Map.of("regent.empty.server.waits", "yes")))

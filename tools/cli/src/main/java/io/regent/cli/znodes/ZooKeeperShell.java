@@ -8,6 +8,7 @@ import io.regent.admin.connect.ZooKeeperView;
 import io.regent.common.Printable;
 import io.regent.zk.client.ClientConfig;
 import io.regent.zk.client.ZkSecurity;
+import io.regent.zk.client.ZkSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,7 +28,6 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.ZooKeeperMain;
-import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.cli.CliCommand;
 import org.apache.zookeeper.cli.CliException;
 import org.apache.zookeeper.cli.CommandFactory;
@@ -77,7 +77,11 @@ final class ZooKeeperShell extends ZooKeeperMain implements AutoCloseable {
             }
         };
         host = connect;
-        zk = new ZooKeeperAdmin(connect, SESSION_TIMEOUT_MS, watcher, config);
+        zk = new ProtectingClient(
+                new ZkSettings(
+                        connect, SESSION_TIMEOUT_MS, CONNECTION_TIMEOUT_MS, ZkSettings.DEFAULT_MAX_IN_FLIGHT, security),
+                watcher,
+                config);
         // A command that is sent earlier fails if the first server that the client tries is down.
         if (!connected.await(SESSION_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
             close();

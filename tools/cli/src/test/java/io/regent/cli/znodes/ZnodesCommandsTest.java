@@ -216,6 +216,23 @@ class ZnodesCommandsTest {
     }
 
     @Test
+    void theShellProtectsANewZnodeAsTheClusterDoesUnlessItGetsAnAcl() throws Exception {
+        run("kafka", "shell create /config/before").exitsWith(0);
+        assertThat(acls()).containsEntry("/config/before", OPEN);
+        createAs("kafka", "/brokers/ids/1");
+        run("kafka", "secure --execute").exitsWith(0);
+
+        run("kafka", "shell create /config/after").exitsWith(0);
+        run("kafka", "shell create /config/users/bob x").exitsWith(0);
+        run("kafka", "shell create /config/open x " + OPEN).exitsWith(0);
+
+        assertThat(acls())
+                .containsEntry("/config/after", PROTECTED)
+                .containsEntry("/config/users/bob", "sasl:kafka:cdrwa")
+                .containsEntry("/config/open", OPEN);
+    }
+
+    @Test
     void aScriptContinuesAfterAMistakeAndFailsAtItsEnd() throws Exception {
         create("/feature", Utils.utf8("\033[2J"));
 

@@ -80,8 +80,8 @@ class GuidesIT {
     }
 
     private void secure() throws Exception {
-        host1.run(security.block("-x509"));
-        host1.run(security.block("for host"));
+        host1.run(security.block("CN=regent-ca"));
+        host1.run(security.block("$host.csr"));
         cluster.onThreeHosts(host -> host.run(security.block("systemctl stop")));
         String ensemble = cluster.shippedEnsemble().replace("clientPort=2181\n", security.block("secureClientPort"));
         cluster.onThreeHosts(host -> host.write(ENSEMBLE, ensemble));
@@ -121,7 +121,7 @@ class GuidesIT {
     private void addBroker() throws Exception {
         Guide balancing = Guide.read("balancing");
         cluster.install(host4);
-        host1.run(security.block("for host").replace("host1 host2 host3", "host4"));
+        host1.run(security.block("$host.csr").replace("host1 host2 host3", "host4"));
         host4.write(SERVER, securedBroker(host1) + balancing.block("broker.id=4"));
         host4.run(balancing.block("systemctl enable"));
         host4.awaitServing(BROKER);
@@ -141,8 +141,13 @@ class GuidesIT {
     /** The retired broker can change its listener without disturbing the others. */
     private void tryOtherLogins() throws Exception {
         String scram = securedBroker(host4);
-        String stores = scram.replaceAll("(?m)^(?!ssl\\.).*", "");
-        assertLogin(scram + security.block("CLIENTS:SSL"), "", stores + "security.protocol=SSL\n");
+        host1.run(security.block("CN=clients-ca"));
+        host1.run(security.block("ssh $host 'install -m 644 /dev/null /etc/regent/clients-ca.pem")
+                .replace("host1 host2 host3", "host4"));
+        host1.run(security.block("admin.csr"));
+        Files.copy(host1.path("/root/admin.p12"), host4.path("/root/admin.p12"));
+        assertLogin(
+                scram + security.block("CLIENTS:SSL"), "", loginOfAdmin() + security.block("location=/root/admin.p12"));
 
         // Kafka starts with a JAAS file that lacks the module of one mechanism. Only a new JVM shows that Regent does.
         List<String> plain = Splitter.on("listener.name.clients.plain.sasl.jaas.config=")

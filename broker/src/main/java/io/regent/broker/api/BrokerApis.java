@@ -248,7 +248,10 @@ public final class BrokerApis implements AutoCloseable {
         GroupRequests groups = components.groups().requests();
         MetadataCache metadata = components.metadata();
         AutoTopicCreation creation = new AutoTopicCreation(
-                new AutoCreatedTopics(config, groups.topicConfigs()),
+                new AutoCreatedTopics(
+                        config,
+                        groups.topicConfigs(),
+                        () -> metadata.current().aliveBrokers().size()),
                 controller,
                 remote::createTopics,
                 components.shortage(),

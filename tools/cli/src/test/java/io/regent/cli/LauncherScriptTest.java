@@ -117,6 +117,16 @@ class LauncherScriptTest {
         assertThat(run(java, server)).noneMatch(argument -> argument.startsWith(jmx));
     }
 
+    @Test
+    void jmxListensOnlyOnLoopbackUnlessItHasOptions() throws Exception {
+        Path java = java("25", release("25", "Any"));
+        String[] loopback = {"-Dcom.sun.management.jmxremote.host=127.0.0.1", "-Djava.rmi.server.hostname=127.0.0.1"};
+
+        assertThat(run(java, Map.of("JMX_PORT", "9999"), "broker")).contains(loopback);
+        assertThat(run(java, Map.of("JMX_PORT", "9999", "KAFKA_JMX_OPTS", "-Da=1"), "broker"))
+                .doesNotContain(loopback);
+    }
+
     @ParameterizedTest
     @CsvSource({"-Xmx2g, true", "-XX:MaxRAMPercentage=75, false"})
     void java27GetsTheMarkingThresholdUnderItsNewName(String heap, boolean keepsLimit) throws Exception {

@@ -16,11 +16,13 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
 
-/** Turns the users and passwords in the variables of Bitnami's image into JAAS entries. */
+/**
+ * Turns the users and passwords in the variables of Bitnami's image into JAAS entries. Unlike in that image, no
+ * password has a default.
+ */
 final class BitnamiLogins {
 
     private static final String DEFAULT_USER = "user";
-    private static final String DEFAULT_PASSWORD = "bitnami";
     private static final String MECHANISMS = "sasl.enabled.mechanisms";
     private static final String INTER_BROKER_MECHANISM = "sasl.mechanism.inter.broker.protocol";
 
@@ -30,6 +32,7 @@ final class BitnamiLogins {
      * Gives a login to each SASL listener that has none.
      *
      * @return the SCRAM users that ZooKeeper must hold, with their passwords
+     * @throws CommandFailure naming the variable of a password that a listener needs
      */
     static Map<String, String> forListeners(Draft draft) {
         boolean storesUsers = draft.take("KAFKA_ZOOKEEPER_BOOTSTRAP_SCRAM_USERS")
@@ -42,46 +45,44 @@ final class BitnamiLogins {
         draft.setDefault(MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
         List<Draft.Listener> without = listeners.stream()
                 .filter(listener -> !hasJaasFile(draft) && !hasEntry(draft, listener))
+                .filter(listener -> mechanisms(draft, listener).stream()
+                        .anyMatch(mechanism -> mechanism.equals("PLAIN") || ScramMechanism.isScram(mechanism)))
                 .toList();
         boolean hasScram = listeners.stream()
                 .flatMap(each -> mechanisms(draft, each).stream())
                 .anyMatch(ScramMechanism::isScram);
-        // Who configures the logins in another way must not get the image's default user as well.
         boolean hasClients = !without.isEmpty() || (hasScram && draft.has("client.passwords"));
         if (!hasClients && !(storesUsers && draft.has("inter.broker.password"))) {
             return Map.of();
         }
         Map<String, String> users = hasClients ? clients(draft) : Map.of();
         String broker = draft.take("KAFKA_INTER_BROKER_USER").orElse(DEFAULT_USER);
-        Optional<String> givenPassword = draft.take("KAFKA_INTER_BROKER_PASSWORD");
-        String password = givenPassword.orElse(users.getOrDefault(broker, DEFAULT_PASSWORD));
         Map<String, String> withBroker = new LinkedHashMap<>(users);
-        withBroker.put(broker, password);
+        draft.take("KAFKA_INTER_BROKER_PASSWORD").ifPresent(password -> withBroker.put(broker, password));
 
         String interBroker = draft.get("inter.broker.listener.name")
                 .or(() -> draft.get("security.inter.broker.protocol"))
                 .orElse("");
-        boolean brokersLogIn = givenPassword.isPresent();
         for (Draft.Listener listener : without) {
             if (listener.name().equalsIgnoreCase(interBroker)) {
-                brokersLogIn = true;
-                mechanisms(draft, listener).stream()
-                        .findFirst()
-                        .ifPresent(first -> draft.setDefault(INTER_BROKER_MECHANISM, first));
-                addEntries(draft, listener, login(broker, password), withBroker);
+                if (!withBroker.containsKey(broker)) {
+                    throw new CommandFailure("the brokers log in to each other as " + broker + " on the listener "
+                            + listener.name() + ", and have no password; set KAFKA_INTER_BROKER_PASSWORD");
+                }
+                draft.setDefault(
+                        INTER_BROKER_MECHANISM, mechanisms(draft, listener).getFirst());
+                addEntries(draft, listener, login(broker, withBroker.get(broker)), withBroker);
+            } else if (users.isEmpty()) {
+                throw new CommandFailure("the listener " + listener.name()
+                        + " has no users; set KAFKA_CLIENT_PASSWORDS, and their names in KAFKA_CLIENT_USERS");
             } else {
                 addEntries(draft, listener, "", users);
             }
         }
-        Map<String, String> all = brokersLogIn ? withBroker : users;
-        if (all.containsValue(DEFAULT_PASSWORD)) {
-            draft.warn(
-                    "A user has the well-known default password of Bitnami's image; set KAFKA_CLIENT_PASSWORDS and KAFKA_INTER_BROKER_PASSWORD");
-        }
         if (!hasScram) {
             return Map.of();
         }
-        return ScramMechanism.isScram(draft.get(INTER_BROKER_MECHANISM).orElse("")) ? all : users;
+        return ScramMechanism.isScram(draft.get(INTER_BROKER_MECHANISM).orElse("")) ? withBroker : users;
     }
 
     static void forZooKeeper(Draft draft) {
@@ -114,9 +115,13 @@ final class BitnamiLogins {
     }
 
     private static Map<String, String> clients(Draft draft) {
-        List<String> names = Draft.words(draft.take("KAFKA_CLIENT_USERS").orElse(DEFAULT_USER));
-        List<String> passwords =
-                Draft.words(draft.take("KAFKA_CLIENT_PASSWORDS").orElse(DEFAULT_PASSWORD));
+        Optional<String> givenNames = draft.take("KAFKA_CLIENT_USERS");
+        Optional<String> givenPasswords = draft.take("KAFKA_CLIENT_PASSWORDS");
+        if (givenNames.isPresent() && givenPasswords.isEmpty()) {
+            throw new CommandFailure("the users of KAFKA_CLIENT_USERS have no passwords; set KAFKA_CLIENT_PASSWORDS");
+        }
+        List<String> names = Draft.words(givenNames.orElse(givenPasswords.isPresent() ? DEFAULT_USER : ""));
+        List<String> passwords = Draft.words(givenPasswords.orElse(""));
         if (names.size() != passwords.size()) {
             throw new CommandFailure(
                     "KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS must have the same number of entries, not "

@@ -1,6 +1,7 @@
 package io.regent.container;
 
 import com.google.common.primitives.Ints;
+import io.regent.broker.RegentConfigs;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -12,7 +13,7 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
  * <p>In doubt Kafka's default of three stays. Too many replicas fail visibly at the first use, whereas too few go
  * unnoticed until a broker is lost.
  *
- * <p>The default is one replica in each of these cases:
+ * <p>In each of these cases the broker may be alone, so the topics get a replica on each live broker, up to three:
  *
  * <ul>
  *   <li>The container runs its own ZooKeeper.
@@ -60,12 +61,12 @@ final class InternalTopics {
                 || firstTopics.stream().anyMatch(topic -> topic.replicationFactor() >= KAFKAS_REPLICAS);
     }
 
-    static void defaultToOneReplica(Draft draft) {
-        List<String> unset = unset(draft);
-        unset.forEach(key -> draft.setDefault(key, "1"));
-        if (!unset.isEmpty()) {
-            draft.note("The default of " + String.join(", ", unset)
-                    + " is 1 here, which suits a single broker; with more brokers set " + variables(unset));
+    static void fitToLiveBrokers(Draft draft) {
+        if (!unset(draft).isEmpty()) {
+            draft.setDefault(RegentConfigs.INTERNAL_TOPICS_FIT_ENABLE_CONFIG, "true");
+            draft.note(
+                    "By default the internal topics get a replica on each broker that is live at their first use, up to "
+                            + KAFKAS_REPLICAS);
         }
     }
 

@@ -75,7 +75,7 @@ record Setup(
         boolean mayBeAlone = (zooKeeper.isPresent() || expectsSampleFile || isOnlyLocal)
                 && !InternalTopics.isReplicationWanted(draft, topics);
         if (isAlone || mayBeAlone) {
-            InternalTopics.defaultToOneReplica(draft);
+            InternalTopics.fitToLiveBrokers(draft);
         } else {
             InternalTopics.explainKafkasDefault(draft);
         }

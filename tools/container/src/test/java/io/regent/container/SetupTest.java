@@ -3,6 +3,7 @@ package io.regent.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ObjectArrays;
 import io.regent.admin.common.CommandFailure;
 import io.regent.broker.BrokerConfig;
 import io.regent.testing.Tables;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SetupTest {
     private static final Path CONTAINER = Path.of("../..", "dist", "container");
     private static final String ZOOKEEPER = "KAFKA_ZOOKEEPER_CONNECT=zk:2181";
-    private static final String OFFSETS_REPLICAS = "offsets.topic.replication.factor";
+    private static final String FITS = "regent.internal.topics.fit.enable";
     private static final String INSIDE_AND_OUTSIDE = "KAFKA_ADVERTISED_LISTENERS=INSIDE://h:1,OUTSIDE://h:2"
             + ";KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT"
             + ";KAFKA_INTER_BROKER_LISTENER_NAME=INSIDE";
@@ -72,7 +73,7 @@ class SetupTest {
         assertThat(setup.overrides())
                 .containsEntry("advertised.listeners", "PLAINTEXT://localhost:9092")
                 .containsEntry("regent.features.auto.enable", "true")
-                .containsEntry(OFFSETS_REPLICAS, "1")
+                .containsEntry(FITS, "true")
                 .containsEntry("log.dirs", path("data/log"));
         OwnZooKeeper.Place place = setup.zooKeeper().orElseThrow();
         assertThat(place.address().getAddress().isLoopbackAddress()).isTrue();
@@ -133,9 +134,8 @@ class SetupTest {
     /** The overridden keys, and the other effects in the notation of the table. */
     private static Map<String, String> effects(Setup setup) {
         Map<String, String> effects = new HashMap<>(setup.overrides());
-        if (InternalTopics.KEYS.stream().allMatch(key -> "1".equals(effects.get(key)))) {
-            InternalTopics.KEYS.forEach(effects::remove);
-            effects.put("INTERNAL", "1");
+        if (effects.remove(FITS, "true")) {
+            effects.put("INTERNAL", "live");
         }
         setup.topics()
                 .forEach(topic ->
@@ -171,29 +171,30 @@ class SetupTest {
         Setup setup = setup((ZOOKEEPER + ";" + variables).split(";", -1));
 
         assertThat(internalReplicasAndMinIsr(setup)).containsExactly("3", "3", "2");
+        assertThat(setup.overrides()).doesNotContainKey(FITS);
         assertThat(setup.notes()).anyMatch(note -> note.contains("with fewer brokers set KAFKA_"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "127.0.0.1"})
-    void aBrokerWithoutAnIdThatAdvertisesOnlyLocalhostDefaultsToOneReplica(String host) throws Exception {
+    void aBrokerWithoutAnIdThatAdvertisesOnlyLocalhostFitsTheInternalTopics(String host) throws Exception {
         Setup setup = setup(ZOOKEEPER, "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://" + host + ":9092");
 
-        assertThat(internalReplicasAndMinIsr(setup)).containsExactly("1", "1", "1");
+        assertThat(setup.overrides()).containsEntry(FITS, "true");
     }
 
     @Test
-    void wurstmeistersVolumeLowersTheReplicasUnlessLogDirsIsSet() throws Exception {
+    void wurstmeistersVolumeFitsTheInternalTopicsUnlessLogDirsIsSet() throws Exception {
         mount("/kafka");
 
-        assertThat(internalReplicasAndMinIsr(setup(ZOOKEEPER))).containsExactly("1", "1", "1");
-        assertThat(internalReplicasAndMinIsr(setup(ZOOKEEPER, "KAFKA_LOG_DIRS=" + path("kafka/log"))))
-                .containsExactly("3", "3", "2");
+        assertThat(setup(ZOOKEEPER).overrides()).containsEntry(FITS, "true");
+        assertThat(setup(ZOOKEEPER, "KAFKA_LOG_DIRS=" + path("kafka/log")).overrides())
+                .doesNotContainKey(FITS);
     }
 
     @Test
-    void aBrokerThatNoOtherCanJoinAlwaysDefaultsToOneReplica() throws Exception {
-        assertThat(setup("KAFKA_DEFAULT_REPLICATION_FACTOR=3").overrides()).containsEntry(OFFSETS_REPLICAS, "1");
+    void aBrokerThatNoOtherCanJoinAlwaysFitsTheInternalTopics() throws Exception {
+        assertThat(setup("KAFKA_DEFAULT_REPLICATION_FACTOR=3").overrides()).containsEntry(FITS, "true");
     }
 
     /** The values in the configuration with which the broker would start. */
@@ -238,7 +239,7 @@ class SetupTest {
                 .containsEntry("listeners", "CLIENT://:9093,INTERNAL://:9092")
                 .containsEntry("inter.broker.listener.name", "INTERNAL")
                 .containsEntry("message.max.bytes", "2000000")
-                .containsEntry(OFFSETS_REPLICAS, "1");
+                .containsEntry(FITS, "true");
         assertThat(BrokerConfig.definitions())
                 .containsKeys(setup.overrides().keySet().toArray(String[]::new));
         assertThat(setup.warnings()).isEmpty();
@@ -288,6 +289,14 @@ class SetupTest {
     }
 
     @Test
+    void aHostNameAloneDoesNotOpenJmx() throws Exception {
+        var _ = setup(ZOOKEEPER, "KAFKA_JMX_PORT=9999", "KAFKA_JMX_HOSTNAME=broker1");
+
+        assertThat(environment.values()).noneMatch(value -> value.contains("java.rmi.server.hostname"));
+        assertThat(printed).contains("KAFKA_JMX_HOSTNAME has no effect", "KAFKA_JMX_OPTS");
+    }
+
+    @Test
     void bitnamisChartGetsTheScramUserOfItsBrokersAndNoDefaultUser() throws Exception {
         Setup setup = setup(
                 ZOOKEEPER,
@@ -304,12 +313,44 @@ class SetupTest {
     }
 
     @Test
-    void bitnamisDefaultUserComesWithAWarningAndOnlyWithoutOtherLogins() throws Exception {
-        String[] variables = {ZOOKEEPER, "KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:9092"};
-        assertThat(setup(variables).warnings()).singleElement().asString().contains("default password");
+    void theBrokersNeedAPasswordOfTheirOwnUnlessTheyLogInAsAClient() throws Exception {
+        String[] variables = {
+            ZOOKEEPER, "KAFKA_LISTENERS=SASL_PLAINTEXT://:9092", "KAFKA_CLIENT_USERS=ann", "KAFKA_CLIENT_PASSWORDS=a"
+        };
+        assertRefused("set KAFKA_INTER_BROKER_PASSWORD", variables);
 
+        Setup setup = setup(ObjectArrays.concat(variables, "KAFKA_INTER_BROKER_USER=ann"));
+
+        assertThat(options(setup, "listener.name.sasl_plaintext.plain.sasl.jaas.config"))
+                .isEqualTo(Map.of("username", "ann", "password", "a", "user_ann", "a"));
+    }
+
+    @Test
+    void theBrokersPasswordAloneCreatesNoClient() throws Exception {
+        Setup setup = setup(
+                ZOOKEEPER,
+                "KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:9092",
+                "KAFKA_INTER_BROKER_USER=broker",
+                "KAFKA_INTER_BROKER_PASSWORD=b");
+
+        assertThat(options(setup, "listener.name.sasl_plaintext.plain.sasl.jaas.config"))
+                .isEqualTo(Map.of("username", "broker", "password", "b", "user_broker", "b"));
+        assertThat(setup.scramUsers()).isEmpty();
+    }
+
+    @Test
+    void brokersThatDoNotLogInNeedNoPassword() throws Exception {
+        Setup setup = setup(
+                ZOOKEEPER, "KAFKA_CFG_LISTENERS=PLAINTEXT://:1,SASL_PLAINTEXT://:2", "KAFKA_CLIENT_PASSWORDS=bitnami");
+
+        assertThat(setup.scramUsers()).isEqualTo(Map.of("user", "bitnami"));
+        assertThat(setup.warnings()).isEmpty();
+    }
+
+    @Test
+    void aJaasFileNeedsNoPasswordsInVariables() throws Exception {
         Path jaas = write("opt/bitnami/kafka/config/kafka_jaas.conf", "");
-        Setup setup = setup(variables);
+        Setup setup = setup(ZOOKEEPER, "KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:9092");
 
         assertThat(setup.jaasFile()).contains(jaas);
         assertThat(setup.scramUsers()).isEmpty();
@@ -350,7 +391,7 @@ class SetupTest {
         assertThat(setup.overrides())
                 .containsEntry("ssl.keystore.location", path("etc/kafka/secrets/k.jks"))
                 .containsEntry("ssl.keystore.password", "s3cret")
-                .doesNotContainKeys("ssl.keystore.filename", OFFSETS_REPLICAS);
+                .doesNotContainKeys("ssl.keystore.filename", FITS);
         assertThat(setup.warnings()).isEmpty();
     }
 
@@ -488,7 +529,10 @@ class SetupTest {
             KAFKA_ADVERTISED_LISTENERS=A://_{HOSTNAME_COMMAND}:1                  | HOSTNAME_COMMAND is not set
             KAFKA_LISTENERS=SSL://:1;KAFKA_SSL_KEY_CREDENTIALS=absent             | secrets/absent, which does not exist
             KAFKA_CFG_LISTENERS=SSL://:1                                          | TLS needs the file kafka.keystore.jks
-            KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:1;KAFKA_CLIENT_USERS=ann,bob    | not 2 and 1
+            KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:1                               | set KAFKA_INTER_BROKER_PASSWORD
+            KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:1;KAFKA_CLIENT_USERS=ann        | set KAFKA_CLIENT_PASSWORDS
+            KAFKA_CFG_LISTENERS=PLAINTEXT://:1,SASL_PLAINTEXT://:2                | set KAFKA_CLIENT_PASSWORDS
+            KAFKA_CFG_LISTENERS=SASL_PLAINTEXT://:1;KAFKA_CLIENT_USERS=ann,bob;KAFKA_CLIENT_PASSWORDS=a | not 2 and 1
             """)
     void aMistakeIsRefusedByName(String variables, String message) {
         assertRefused(message, variables.split(";", -1));

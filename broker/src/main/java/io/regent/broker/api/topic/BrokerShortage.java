@@ -11,9 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
-import org.apache.kafka.server.config.ReplicationConfigs;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +63,7 @@ public final class BrokerShortage {
         if (Topic.isInternal(topic)) {
             refusals.put(topic, new Refusal(brokers, message, System.nanoTime()));
         }
-        String key = keyOf(topic);
+        String key = AutoCreatedTopics.replicationKey(topic);
         if (!reported.add(key)) {
             return;
         }
@@ -93,7 +91,7 @@ public final class BrokerShortage {
 
     /** A later shortage is reported again. */
     void created(String topic) {
-        reported.remove(keyOf(topic));
+        reported.remove(AutoCreatedTopics.replicationKey(topic));
     }
 
     /** Explains each internal topic that a client has needed lately, and that still cannot be created. */
@@ -113,26 +111,15 @@ public final class BrokerShortage {
         MetadataSnapshot now = metadata.current();
         String topic = Topic.GROUP_METADATA_TOPIC_NAME;
         int brokers = now.aliveBrokers().size();
-        return !now.contains(topic) && brokers > 0 && brokers < replicasOf(topic)
+        return !now.contains(topic)
+                        && brokers > 0
+                        && brokers < AutoCreatedTopics.replicationFactor(config, topic, brokers)
                 ? List.of(explain(topic, brokers, ""))
                 : List.of();
     }
 
-    private int replicasOf(String topic) {
-        return ((Number) config.values().get(keyOf(topic))).intValue();
-    }
-
-    private static String keyOf(String topic) {
-        return switch (topic) {
-            case Topic.GROUP_METADATA_TOPIC_NAME -> GroupCoordinatorConfig.OFFSETS_TOPIC_REPLICATION_FACTOR_CONFIG;
-            case Topic.TRANSACTION_STATE_TOPIC_NAME ->
-                TransactionLogConfigs.TRANSACTIONS_TOPIC_REPLICATION_FACTOR_CONFIG;
-            default -> ReplicationConfigs.DEFAULT_REPLICATION_FACTOR_CONFIG;
-        };
-    }
-
     private HealthFinding explain(String topic, int brokers, String message) {
-        int replicas = replicasOf(topic);
+        int replicas = AutoCreatedTopics.replicationFactor(config, topic, brokers);
         String effect = switch (topic) {
             case Topic.GROUP_METADATA_TOPIC_NAME -> "Consumer groups do not work: " + topic;
             case Topic.TRANSACTION_STATE_TOPIC_NAME -> "Transactions do not work: " + topic;
@@ -147,7 +134,7 @@ public final class BrokerShortage {
         boolean lowerMinIsr = topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME) && config.getInt(minIsr) > brokers;
         return TOO_FEW_BROKERS.of(
                 effect,
-                keyOf(topic),
+                AutoCreatedTopics.replicationKey(topic),
                 replicas,
                 reason,
                 replicas > 1 ? ", or lower that key" : "",

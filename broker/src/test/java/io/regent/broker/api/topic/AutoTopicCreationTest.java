@@ -14,7 +14,6 @@ import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -36,16 +35,17 @@ import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** When another node is the active controller, clients get the same errors as from that node. */
 class AutoTopicCreationTest {
     private static final HealthFinding.Kind SAMPLE = new HealthFinding.Kind("sample", "{}");
+    private static final String FITS = "regent.internal.topics.fit.enable";
     private final List<CreateTopicsRequest> forwarded = new ArrayList<>();
     private final CompletableFuture<CreateTopicsResponse> response = new CompletableFuture<>();
-    private final AutoCreatedTopics specs = new AutoCreatedTopics(
-            BrokerConfig.fromMap(new HashMap<>(Map.of("broker.id", "1", "zookeeper.connect", "127.0.0.1:1"))),
-            new Properties());
     private final MetadataCache metadata = new MetadataCache();
+    private final AutoCreatedTopics specs = specs(Map.of(), 1);
     private final List<HealthFinding> shortages = new ArrayList<>();
     private final AutoTopicCreation creation = new AutoTopicCreation(
             specs,
@@ -127,6 +127,36 @@ class AutoTopicCreationTest {
                         tuple("min.insync.replicas", "2"),
                         tuple("segment.bytes", "104857600"),
                         tuple("unclean.leader.election.enable", "false"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 3, 2", "1, 1, 1", "2, 2, 1", "3, 3, 2", "5, 3, 2"})
+    void fittedInternalTopicsGetAReplicaOnEachLiveBrokerUpToThree(int brokers, short replicas, String minIsr) {
+        AutoCreatedTopics fitted = specs(Map.of(FITS, "true"), brokers);
+        CreatableTopic transactions = fitted.of("__transaction_state");
+
+        assertThat(fitted.of("__consumer_offsets").replicationFactor()).isEqualTo(replicas);
+        assertThat(transactions.replicationFactor()).isEqualTo(replicas);
+        assertThat(transactions.configs().find("min.insync.replicas").value()).isEqualTo(minIsr);
+        assertThat(fitted.of("orders").replicationFactor()).isOne();
+    }
+
+    @Test
+    void aReplicationFactorThatIsSetIsNotFittedToTheBrokers() {
+        announceBrokers(1);
+        AutoCreatedTopics set = specs(Map.of(FITS, "true", "offsets.topic.replication.factor", "2"), 1);
+        AutoCreatedTopics unset = specs(Map.of(FITS, "true"), 1);
+
+        assertThat(set.of("__consumer_offsets").replicationFactor()).isEqualTo((short) 2);
+        assertThat(new BrokerShortage(set.config(), metadata, Duration.ZERO).warnings())
+                .hasSize(1);
+        assertThat(new BrokerShortage(unset.config(), metadata, Duration.ZERO).warnings())
+                .isEmpty();
+    }
+
+    private static AutoCreatedTopics specs(Map<String, String> more, int liveBrokers) {
+        BrokerConfig config = BrokerConfig.fromMap(Map.of("broker.id", "1", "zookeeper.connect", "127.0.0.1:1"));
+        return new AutoCreatedTopics(config.with(more), new Properties(), () -> liveBrokers);
     }
 
     @Test

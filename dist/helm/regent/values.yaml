@@ -62,12 +62,15 @@ racks:
 
 metrics:
   # Serves metrics and the live page on port 9600, and annotates the pods for Prometheus. They need no login unless
-  # existingConfigSecret has regent.admin.users.
+  # existingConfigSecret has regent.admin.users. With an authorizer and no such users, there is no live page, and the
+  # metrics lack the series of single topics, groups and clients.
   enabled: false
   # For the Prometheus Operator.
   podMonitor:
     enabled: false
     labels: {}
+    # A Secret with the entries username and password, for a user of regent.admin.users.
+    existingSecret: ""
 
 broker:
   replicas: 3

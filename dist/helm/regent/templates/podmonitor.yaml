@@ -7,5 +7,9 @@ spec:
   selector:
     matchLabels:
       {{- include "regent.selectorLabels" . | nindent 6 }}
-  podMetricsEndpoints: [{port: metrics}]
+  podMetricsEndpoints:
+    - port: metrics
+      {{- with .Values.metrics.podMonitor.existingSecret }}
+      basicAuth: {username: {name: {{ quote . }}, key: username}, password: {name: {{ quote . }}, key: password}}
+      {{- end }}
 {{- end }}

@@ -73,20 +73,22 @@ public final class AdminListener {
             running.ifPresent(AdminEndpoint.Running::close);
             tls.ifPresent(AdminTls::close);
         });
-        AdminEndpoint.Protection protection = new AdminEndpoint.Protection(
-                tls.map(certificates -> certificates::newEngine),
-                RegentConfigs.adminUsers(config.getPassword(RegentConfigs.ADMIN_USERS_CONFIG)),
-                hasAuthorizer(config));
         try {
-            running = Optional.of(endpoint.get().serve(address, protection));
+            running = Optional.of(endpoint.get().serve(address, protection(config, tls)));
         } catch (IOException e) {
             throw new StartupException(RegentConfigs.ADMIN_LISTENER_CONFIG + "="
                     + config.getString(RegentConfigs.ADMIN_LISTENER_CONFIG) + " cannot be used: " + e.getMessage());
         }
     }
 
-    private static boolean hasAuthorizer(BrokerConfig config) {
-        return !Utils.isBlank(config.getString(ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG));
+    static AdminEndpoint.Protection protection(BrokerConfig config, Optional<AdminTls> tls) {
+        InetSocketAddress address = config.adminListener().orElseThrow();
+        InetAddress bound = new InetSocketAddress(address.getHostString(), address.getPort()).getAddress();
+        return new AdminEndpoint.Protection(
+                tls.map(certificates -> certificates::newEngine),
+                RegentConfigs.adminUsers(config.getPassword(RegentConfigs.ADMIN_USERS_CONFIG)),
+                !Utils.isBlank(config.getString(ServerConfigs.AUTHORIZER_CLASS_NAME_CONFIG)),
+                bound != null && bound.isLoopbackAddress());
     }
 
     /** Returns empty if the node has no endpoint. */
@@ -102,30 +104,28 @@ public final class AdminListener {
             parts.push("admin endpoint's renewals", () -> renewals.cancel(false));
         });
         running.ifPresent(endpoint -> {
-            exposure(config, config.adminListener().orElseThrow()).ifPresent(LOG::warn);
+            AdminEndpoint.Protection protection = protection(config, tls);
+            exposure(protection).ifPresent(LOG::warn);
             parts.push("admin endpoint's pages", endpoint.show(broker.get()));
-            LOG.info("The live page, metrics and health are at {}", endpoint.url());
+            if (protection.hidesNames()) {
+                LOG.info(
+                        "Health, and metrics without names, are at {}. With an authorizer, the live page and the other metrics need {}",
+                        endpoint.url(),
+                        RegentConfigs.ADMIN_USERS_CONFIG);
+            } else {
+                LOG.info("The live page, metrics and health are at {}", endpoint.url());
+            }
         });
     }
 
-    /** A warning if other hosts can read what the ACLs hide, or can see the users' passwords on the network. */
-    static Optional<String> exposure(BrokerConfig config, InetSocketAddress address) {
-        InetAddress bound = new InetSocketAddress(address.getHostString(), address.getPort()).getAddress();
-        if (bound == null || bound.isLoopbackAddress()) {
-            return Optional.empty();
-        }
-        String where =
-                RegentConfigs.ADMIN_LISTENER_CONFIG + "=" + config.getString(RegentConfigs.ADMIN_LISTENER_CONFIG);
-        boolean hasUsers = config.getPassword(RegentConfigs.ADMIN_USERS_CONFIG) != null;
-        if (hasUsers && !config.getBoolean(RegentConfigs.ADMIN_SSL_ENABLE_CONFIG)) {
-            return Optional.of(where + " receives passwords from other hosts without encryption. Set "
-                    + RegentConfigs.ADMIN_SSL_ENABLE_CONFIG + "=true");
-        }
-        if (!hasUsers && hasAuthorizer(config)) {
-            return Optional.of(
-                    where + " shows the names of all topics and groups to other hosts, regardless of ACLs. Set "
-                            + RegentConfigs.ADMIN_USERS_CONFIG + ", or use a loopback address");
-        }
-        return Optional.empty();
+    /** A warning if other hosts can see the users' passwords on the network. */
+    static Optional<String> exposure(AdminEndpoint.Protection protection) {
+        return protection.isLocal()
+                        || protection.users().isEmpty()
+                        || protection.tls().isPresent()
+                ? Optional.empty()
+                : Optional.of(RegentConfigs.ADMIN_LISTENER_CONFIG
+                        + " receives passwords from other hosts without encryption. Set "
+                        + RegentConfigs.ADMIN_SSL_ENABLE_CONFIG + "=true");
     }
 }

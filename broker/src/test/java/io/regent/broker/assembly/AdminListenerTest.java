@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.broker.BrokerConfig;
+import io.regent.broker.cluster.insight.AdminEndpoint.Protection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,33 +17,40 @@ class AdminListenerTest {
     private static final String ACLS = "kafka.security.authorizer.AclAuthorizer";
     private static final String USERS = "regent.admin.users";
 
-    private static Optional<String> exposure(String address, Map<String, String> more) {
+    private static Protection protection(String address, Map<String, String> more) {
         Map<String, String> keys = new HashMap<>(more);
         keys.put("zookeeper.connect", "localhost:2181");
         keys.put("regent.admin.listener", address);
-        BrokerConfig config = BrokerConfig.fromMap(keys);
-        return AdminListener.exposure(config, config.adminListener().orElseThrow());
+        return AdminListener.protection(BrokerConfig.fromMap(keys), Optional.empty());
     }
 
     @Test
-    void aBrokerWithAnAuthorizerWarnsOfAnOpenEndpointBeyondLoopback() {
-        assertThat(exposure("0.0.0.0:9600", Map.of(AUTHORIZER, ACLS)).orElseThrow())
-                .contains("regent.admin.listener=0.0.0.0:9600", USERS);
-        assertThat(exposure("127.0.0.1:9600", Map.of(AUTHORIZER, ACLS))).isEmpty();
-        assertThat(exposure("0.0.0.0:9600", Map.of())).isEmpty();
+    void anEndpointHidesNamesOnlyWithAnAuthorizerAndNoLoginBeyondLoopback() {
+        assertThat(protection("0.0.0.0:9600", Map.of(AUTHORIZER, ACLS)).hidesNames())
+                .isTrue();
+        assertThat(protection("127.0.0.1:9600", Map.of(AUTHORIZER, ACLS)).hidesNames())
+                .isFalse();
+        assertThat(protection("0.0.0.0:9600", Map.of(AUTHORIZER, ACLS, USERS, "a:b"))
+                        .hidesNames())
+                .isFalse();
+        assertThat(protection("0.0.0.0:9600", Map.of()).hidesNames()).isFalse();
     }
 
     @Test
     void aLoginBeyondLoopbackWarnsUnlessItHasTls() {
-        assertThat(exposure("0.0.0.0:9600", Map.of(USERS, "a:b")).orElseThrow()).contains("regent.admin.ssl.enable");
-        assertThat(exposure("0.0.0.0:9600", Map.of(AUTHORIZER, ACLS, USERS, "a:b", "regent.admin.ssl.enable", "true")))
+        Protection plain = protection("0.0.0.0:9600", Map.of(USERS, "a:b"));
+        Protection withTls = new Protection(Optional.of(() -> null), plain.users(), false, false);
+
+        assertThat(AdminListener.exposure(plain).orElseThrow()).contains("regent.admin.ssl.enable");
+        assertThat(AdminListener.exposure(withTls)).isEmpty();
+        assertThat(AdminListener.exposure(protection("127.0.0.1:9600", Map.of(USERS, "a:b"))))
                 .isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "hunter2", ":hunter2", "a:hunter2,b:", "a:hunter2,"})
     void aUserWithoutNameOrPasswordIsRefusedWithoutShowingTheValue(String users) {
-        assertThatThrownBy(() -> exposure("127.0.0.1:9600", Map.of(USERS, users)))
+        assertThatThrownBy(() -> protection("127.0.0.1:9600", Map.of(USERS, users)))
                 .hasMessageContainingAll(USERS, "name:password")
                 .hasMessageNotContaining("hunter2");
     }

@@ -77,7 +77,7 @@ public final class HttpAdminEndpoint implements AdminEndpoint {
                 ClientsJson clients = new ClientsJson(readings, protection);
                 BrokerMetricsText metrics = new BrokerMetricsText(broker, readings, cluster::currentOverview);
                 AllowedHosts hosts = AllowedHosts.of(address.getHostString(), broker.hosts());
-                pages.set(new Pages(broker, cluster, clients, metrics, hosts, new BasicLogin(protection.users())));
+                pages.set(new Pages(broker, cluster, clients, metrics, hosts, protection));
                 shown.push("readings", readings);
                 shown.push("cluster's history", cluster);
                 shown.push("pages", () -> pages.set(Pages.onlyAlive("The node is shutting down")));

@@ -3,6 +3,7 @@ package io.regent.view;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.regent.broker.cluster.insight.AdminEndpoint.Protection;
 import io.regent.broker.cluster.insight.BrokerInsight;
 import io.regent.view.cluster.ClientsJson;
 import io.regent.view.cluster.ClusterJson;
@@ -66,6 +67,7 @@ final class Pages implements HttpHandler {
     private final BrokerMetricsText metrics;
     private final AllowedHosts hosts;
     private final BasicLogin login;
+    private final boolean hidesNames;
 
     Pages(
             BrokerInsight broker,
@@ -73,13 +75,14 @@ final class Pages implements HttpHandler {
             ClientsJson clients,
             BrokerMetricsText metrics,
             AllowedHosts hosts,
-            BasicLogin login) {
+            Protection protection) {
         this.broker = broker;
         this.cluster = cluster;
         this.clients = clients;
         this.metrics = metrics;
         this.hosts = hosts;
-        this.login = login;
+        this.login = new BasicLogin(protection.users());
+        this.hidesNames = protection.hidesNames();
     }
 
     /** Stands in while there is no broker to show. It reveals nothing, so it checks neither host nor login. */
@@ -123,6 +126,7 @@ final class Pages implements HttpHandler {
                 "Content-Security-Policy",
                 "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:;"
                         + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
+        String path = exchange.getRequestURI().getPath();
         if (!hosts.allow(exchange.getRequestHeaders().getFirst("Host"))) {
             reply(
                     exchange,
@@ -135,8 +139,13 @@ final class Pages implements HttpHandler {
         } else if (!isAdmitted(exchange)) {
             headers.set("WWW-Authenticate", BasicLogin.CHALLENGE);
             reply(exchange, 401, "Log in as a user of regent.admin.users.");
+        } else if (hidesNames && !WITHOUT_LOGIN.contains(path) && !path.equals("/metrics")) {
+            reply(
+                    exchange,
+                    403,
+                    "This node has an authorizer, so it shows the cluster only behind a login. Set regent.admin.users.");
         } else {
-            serve(exchange, exchange.getRequestURI().getPath());
+            serve(exchange, path);
         }
     }
 
@@ -150,7 +159,7 @@ final class Pages implements HttpHandler {
             case "/metrics" ->
                 send(exchange, 200, BrokerMetricsText.CONTENT_TYPE, out -> {
                     Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8), 1 << 16);
-                    metrics.writeTo(text);
+                    metrics.writeTo(text, hidesNames);
                     text.flush();
                 });
             case "/healthz", "/livez" -> reply(exchange, 200, "ok");

@@ -426,7 +426,7 @@ class LivePageTest {
     @Test
     void withAnAuthorizerAndNoLoginThePageSaysHowToGetTheClients() throws IOException {
         endpoint.close();
-        serve(new AdminEndpoint.Protection(Optional.empty(), List.of(), true));
+        serve(new AdminEndpoint.Protection(Optional.empty(), List.of(), true, true));
         browser.open(endpoint.url() + "#/clients", 1000, 900);
 
         await("#clients", "Set regent.admin.users, or run \"regent clients\"");

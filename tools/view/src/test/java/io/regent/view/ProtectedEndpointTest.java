@@ -79,7 +79,8 @@ class ProtectedEndpointTest {
         endpoint = new HttpAdminEndpoint()
                 .serve(
                         InetSocketAddress.createUnresolved("127.0.0.1", 0),
-                        new AdminEndpoint.Protection(Optional.of(tls::newEngine), List.of(new Password(USER)), true));
+                        new AdminEndpoint.Protection(
+                                Optional.of(tls::newEngine), List.of(new Password(USER)), true, false));
         endpoint.show(cluster.insight());
     }
 

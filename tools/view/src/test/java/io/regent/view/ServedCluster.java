@@ -26,6 +26,9 @@ final class ServedCluster implements AutoCloseable {
     final FakeCluster cluster = new FakeCluster();
     final FakeBrokers brokers = cluster.brokers;
 
+    /** Set it before the first request. */
+    AdminEndpoint.Protection protection = AdminEndpoint.Protection.NONE;
+
     private final HttpClient client = HttpClient.newHttpClient();
     private AdminEndpoint.Running endpoint;
 
@@ -53,7 +56,7 @@ final class ServedCluster implements AutoCloseable {
                 useUsualTimeout();
             }
             endpoint = new HttpAdminEndpoint(brokerTimeoutMs)
-                    .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), AdminEndpoint.Protection.NONE);
+                    .serve(InetSocketAddress.createUnresolved("127.0.0.1", 0), protection);
             endpoint.show(cluster.insight());
         }
         return client.send(

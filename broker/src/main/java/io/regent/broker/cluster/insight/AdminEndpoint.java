@@ -30,9 +30,18 @@ public interface AdminEndpoint {
      * @param tls makes a server's engine for each connection, on any thread; empty for plain HTTP
      * @param users each as name:password; empty if no login is needed
      * @param hasAuthorizer whether the node enforces ACLs; clients are then shown only if there are {@code users}
+     * @param isLocal whether the endpoint listens on a loopback address, which other hosts cannot reach
      */
-    record Protection(Optional<Supplier<SSLEngine>> tls, List<Password> users, boolean hasAuthorizer) {
-        public static final Protection NONE = new Protection(Optional.empty(), List.of(), false);
+    record Protection(Optional<Supplier<SSLEngine>> tls, List<Password> users, boolean hasAuthorizer, boolean isLocal) {
+        public static final Protection NONE = new Protection(Optional.empty(), List.of(), false, true);
+
+        /**
+         * Whether the endpoint serves only probes, and metrics without names. It knows no ACLs, so other hosts could
+         * otherwise read what the ACLs hide.
+         */
+        public boolean hidesNames() {
+            return hasAuthorizer && users.isEmpty() && !isLocal;
+        }
     }
 
     /** An endpoint that serves until it is closed. */

@@ -39,8 +39,9 @@ public final class BrokerMetricsText {
         this.sensors = new SensorMetrics(broker.sensors());
     }
 
-    public void writeTo(Appendable out) throws IOException {
-        Exposition all = new Exposition();
+    /** @param hidesNames whether the reader may not see the names of topics, groups, clients and ZooKeeper's servers */
+    public void writeTo(Appendable out, boolean hidesNames) throws IOException {
+        Exposition all = hidesNames ? Exposition.withoutNames() : new Exposition();
         readings.prepareOwnGroups();
         yammer.addTo(all);
         sensors.addTo(all);

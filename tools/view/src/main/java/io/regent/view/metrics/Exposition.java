@@ -1,9 +1,11 @@
 package io.regent.view.metrics;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Collects samples and writes them in Prometheus' text format, version 0.0.4: each metric once, with all of its
@@ -22,7 +24,34 @@ final class Exposition {
 
     private record Metric(MetricType type, String help, StringBuilder samples) {}
 
+    /** The labels of a series about one topic, group or client's quota. */
+    private static final Pattern OF_A_NAME = Pattern.compile("[{,](topic|consumergroup|user|resource)=\"");
+
+    /** A damaged range and a ZooKeeper server. Their values have no quotes. */
+    private static final Pattern OF_AN_ALERT = Pattern.compile("(?<=[{,](range|server)=\")[^\"]+");
+
     private final SortedMap<String, Metric> metrics = new TreeMap<>();
+
+    /** How many values of each label were replaced. */
+    private final Map<String, Integer> replaced = new HashMap<>();
+
+    private final boolean hidesNames;
+
+    Exposition() {
+        this(false);
+    }
+
+    private Exposition(boolean hidesNames) {
+        this.hidesNames = hidesNames;
+    }
+
+    /**
+     * Returns an exposition that leaves out the series of single topics, groups and clients. Alerts need the series of
+     * damaged ranges and of ZooKeeper's servers, so these stay, with numbers in place of the names.
+     */
+    static Exposition withoutNames() {
+        return new Exposition(true);
+    }
 
     /**
      * @param name only letters, digits and underscores
@@ -40,14 +69,23 @@ final class Exposition {
 
     /** @param suffix follows the name, as {@code _count} does in a summary */
     void add(String name, String suffix, MetricType type, String help, String labels, Number value) {
+        if (hidesNames && OF_A_NAME.matcher(labels).find()) {
+            return;
+        }
         metrics.computeIfAbsent(name, absent -> new Metric(type, help, new StringBuilder()))
                 .samples()
                 .append(name)
                 .append(suffix)
-                .append(labels)
+                .append(hidesNames ? numbered(labels) : labels)
                 .append(' ')
                 .append(number(value))
                 .append('\n');
+    }
+
+    private String numbered(String labels) {
+        return OF_AN_ALERT
+                .matcher(labels)
+                .replaceAll(value -> "hidden-" + replaced.merge(value.group(1), 1, Integer::sum));
     }
 
     private static String number(Number value) {

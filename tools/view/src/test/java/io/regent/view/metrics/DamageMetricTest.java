@@ -11,6 +11,20 @@ import org.junit.jupiter.api.Test;
 
 class DamageMetricTest {
     @Test
+    void withoutNamesEachRangeIsStillASeries() throws IOException {
+        Exposition all = Exposition.withoutNames();
+        BrokerMetricsText.addDamage(
+                all, List.of(new DamagedReplica(2, new TopicPartition("orders", 0), List.of("5-9", "20-20"), true)));
+        StringBuilder text = new StringBuilder();
+        all.writeTo(text);
+
+        assertThat(text.toString().lines().filter(line -> !line.startsWith("#")))
+                .containsExactly(
+                        "regent_log_damage{broker=\"2\",level=\"problem\",range=\"hidden-1\"} 1",
+                        "regent_log_damage{broker=\"2\",level=\"problem\",range=\"hidden-2\"} 1");
+    }
+
+    @Test
     void eachRangeOfTheFirstReplicasIsASeries() throws IOException {
         Exposition all = new Exposition();
         BrokerMetricsText.addDamage(

@@ -93,7 +93,7 @@ class DownMetricsTest {
         StringBuilder text = new StringBuilder();
         try (ClusterReadings readings = new ClusterReadings(broker, () -> 0, ClusterReadings.BROKER_TIMEOUT_MS);
                 ClusterJson json = new ClusterJson(broker, readings)) {
-            new BrokerMetricsText(broker, readings, json::currentOverview).writeTo(text);
+            new BrokerMetricsText(broker, readings, json::currentOverview).writeTo(text, false);
         }
         return text.toString()
                 .lines()

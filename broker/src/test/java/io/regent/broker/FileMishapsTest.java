@@ -115,6 +115,11 @@ class FileMishapsTest {
                 row("leader-oldest-two", PLAIN, on -> on.remove(1, 0, 1)),
                 row("leader-oldest-indexes", PLAIN, on -> on.removeWithIndexes(1, 0)),
                 row("leader-oldest-compacted", COMPACTED, on -> on.removeWithIndexes(1, 0)),
+                row(
+                        "unequal-oldest",
+                        PLAIN,
+                        on -> on.removeWithIndexes(1, 0).removeWithIndexes(2, 1).removeWithIndexes(2, 0),
+                        0),
                 row("all-oldest", PLAIN, on -> on.remove(1, 0).remove(2, 0), 0),
                 row("all-compacted", COMPACTED, on -> on.remove(1, 0, 1).remove(2, 0, 1), 0, 1),
                 row("all-transactional", TRANSACTIONAL, on -> on.remove(1, 0).remove(2, 0), 0),

@@ -2,6 +2,7 @@ package io.regent.broker.cluster;
 
 import com.google.common.base.Strings;
 import io.regent.broker.log.directory.OffsetCheckpointFile;
+import io.regent.broker.log.files.CheckedLines;
 import io.regent.broker.log.files.LogDirNames;
 import io.regent.metadata.TieredTopics;
 import java.io.File;
@@ -50,7 +51,8 @@ public final class TieringTraces {
                     OffsetCheckpointFile.readIfExists(logDir.toFile(), OffsetCheckpointFile.LOG_START);
             // Regent offloads nothing. Its starts are behind after a crash that follows the deletion of a segment.
             if (starts.isEmpty()
-                    || OffsetCheckpointFile.hasChecksums(logDir.toFile(), OffsetCheckpointFile.LOG_START)) {
+                    || CheckedLines.existIn(
+                            logDir.resolve(OffsetCheckpointFile.LOG_START).toFile())) {
                 return false;
             }
             return logs.stream()

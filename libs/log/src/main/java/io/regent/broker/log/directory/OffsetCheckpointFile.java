@@ -57,12 +57,6 @@ public final class OffsetCheckpointFile {
                 path, VERSION, name.equals(LOG_START) || name.equals(CLEANER) ? LINES : LINES.plain());
     }
 
-    /** Whether a line of an existing file has a checksum, which shows that Regent wrote the file, and not Kafka. */
-    public static boolean hasChecksums(File logDir, String name) throws IOException {
-        return Files.readAllLines(new File(logDir, name).toPath(), StandardCharsets.ISO_8859_1).stream()
-                .anyMatch(CheckedLines::hasRightChecksum);
-    }
-
     /** Reads a file without creating it. A missing file has no offsets. */
     public static Map<TopicPartition, Long> readIfExists(File logDir, String name) throws IOException {
         return new File(logDir, name).exists()

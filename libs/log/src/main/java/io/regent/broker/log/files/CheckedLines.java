@@ -1,6 +1,9 @@
 package io.regent.broker.log.files;
 
+import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.Optional;
 import org.apache.kafka.common.utils.Crc32C;
 import org.apache.kafka.server.common.CheckpointFile.EntryFormatter;
@@ -32,6 +35,12 @@ public record CheckedLines<T>(EntryFormatter<T> plain) implements EntryFormatter
         String text = line.stripTrailing();
         boolean hasChecksum = line.length() - text.length() > STRAY_SPACES && line.indexOf('\t', text.length()) >= 0;
         return !hasChecksum || hasRightChecksum(line) ? plain.fromString(text) : Optional.empty();
+    }
+
+    /** Whether a line of an existing file has a checksum, which shows that Regent wrote the file, and not Kafka. */
+    public static boolean existIn(File file) throws IOException {
+        return Files.readAllLines(file.toPath(), StandardCharsets.ISO_8859_1).stream()
+                .anyMatch(CheckedLines::hasRightChecksum);
     }
 
     public static boolean hasRightChecksum(String line) {

@@ -2,6 +2,7 @@ package io.regent.broker.log.repair;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentFiles;
+import io.regent.broker.log.disk.DiskFullException;
 import io.regent.broker.log.disk.DiskTask;
 import io.regent.broker.log.files.KeptBytes;
 import io.regent.broker.log.segment.DamagedRange;
@@ -90,6 +91,40 @@ public final class RangeDiscard {
                         ? "No replica has a record there: either a file was removed, or compaction left the gap"
                         : "Their records are lost on this broker"));
         log.damage().requestScan(segment.baseOffset(), site.extent.endOffset());
+    }
+
+    /**
+     * Gives up the offsets between the end of a partition's only replica and its former end. New records then get new
+     * offsets, so that a consumer which has read the lost ones skips none. Nothing happens if the disk is full.
+     *
+     * <p>An empty batch takes their place. It has a segment of its own, which an operator can replace by the lost file.
+     */
+    public static void runUpTo(PartitionLog log, long formerEnd) {
+        long end = log.logEndOffset();
+        if (formerEnd - end > Integer.MAX_VALUE) {
+            return;
+        }
+        try {
+            if (log.store().active().size() > 0) {
+                log.maintenance().rollIfActive(log.store().active().baseOffset());
+            }
+            int epoch = log.latestEpoch().orElse(0);
+            log.appendAsFollower(MarkerRestorer.emptyBatch(end, formerEnd - 1, epoch), epoch);
+            log.maintenance().rollIfActive(log.store().active().baseOffset());
+            log.maintenance().flushRolled();
+            LOG.warn(
+                    "Gave up the offsets {}-{} of {}. Its only replica has lost them",
+                    end,
+                    formerEnd - 1,
+                    log.topicPartition());
+        } catch (DiskFullException e) {
+            LOG.warn(
+                    "{} has lost the offsets {}-{}, and new records may get them again: {}",
+                    log.topicPartition(),
+                    end,
+                    formerEnd - 1,
+                    e.getMessage());
+        }
     }
 
     /** Whether any segment between the log start and the one with this base offset has a batch. */

@@ -6,12 +6,9 @@ import io.regent.broker.log.FakeTime;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.directory.OffsetCheckpointFile;
-import io.regent.broker.log.repair.RangeDiscard;
-import io.regent.broker.log.segment.DamagedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,28 +50,32 @@ class LostEndTest {
     }
 
     @Test
-    void theOnlyReplicaReportsTheLostOffsetsAndNeverUsesThemAgain() throws IOException {
+    void theOnlyReplicaNeverUsesTheLostOffsetsAgainAndLetsNobodyWait() throws IOException {
         logs.onlyReplicas.add(ORDERS);
         Files.delete(newest);
 
-        assertThat(start().damage().ranges()).extracting(DamagedRange::offsets).containsExactly("2-3");
+        assertThat(start().logEndOffset()).isEqualTo(4);
         logs.crash();
         PartitionLog log = start();
-        List<DamagedRange> ranges = log.damage().ranges();
-        assertThat(ranges).extracting(DamagedRange::offsets).containsExactly("2-3");
-        RangeDiscard.run(log, ranges.getFirst(), ranges, RangeDiscard.Decider.BROKER);
         LogFixture.append(log, "e");
 
         assertThat(LogFixture.values(log, 0)).containsExactly("a", "b", "e");
         assertThat(LogFixture.values(log, 4)).containsExactly("e");
+        assertThat(log.damage().isSound()).isTrue();
     }
 
     @Test
-    void anEmptiedNewestSegmentCountsAsARemovedOne() throws IOException {
+    void anEmptiedSegmentThatIsPutBackIsServedWithTheNewRecords() throws IOException {
         logs.onlyReplicas.add(ORDERS);
+        byte[] lost = Files.readAllBytes(newest);
         Files.write(newest, new byte[0]);
+        LogFixture.append(start(), "e");
+        logs.close();
 
-        assertThat(start().damage().ranges()).extracting(DamagedRange::offsets).containsExactly("2-3");
+        Files.write(newest, lost);
+        Files.delete(newest.resolveSibling("%020d.index".formatted(2)));
+
+        assertThat(LogFixture.values(start(), 0)).containsExactly("a", "b", "c", "d", "e");
     }
 
     @Test

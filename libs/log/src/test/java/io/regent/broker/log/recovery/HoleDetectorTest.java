@@ -193,7 +193,7 @@ class HoleDetectorTest {
     }
 
     @Test
-    void aLogThatKafkaHasShortenedWithoutACheckpointHasNoHole() throws IOException {
+    void aLogThatRetentionHasShortenedSinceTheLastCheckpointHasNoHole() throws IOException {
         writeWithoutTheFirstFour(4);
 
         assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
@@ -208,6 +208,32 @@ class HoleDetectorTest {
         assertThat(rangesAfterStart(DELETE, new LogLoader.Checkpoints(false, 0, 8)))
                 .isEmpty();
         assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+    }
+
+    @Test
+    void segmentsThatWereRemovedByHandUnderKafkaAreNoHole() throws IOException {
+        writeWithoutTheFirstFour(0);
+        Files.writeString(fixture.dir.toPath().resolve("leader-epoch-checkpoint"), "0\n1\n5 0\n");
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+        assertThat(log.logStartOffset()).isEqualTo(4);
+    }
+
+    @Test
+    void theOldestRangeIsRefilledFromAReplicaThatHasGivenUpItsBeginning(@TempDir Path otherDir) throws IOException {
+        writeWithoutTheFirstFour(0);
+        assertThat(rangesAfterStart(DELETE, CLEAN)).containsExactly("0-3");
+
+        try (RepairableLog other = new RepairableLog(otherDir)) {
+            other.add(pair(2, 5, 10));
+            other.add(pair(4, 5, 10));
+            RangeRepair.attempt(log, log.damage().ranges().getFirst(), other, () -> {});
+        }
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+        assertThat(LogFixture.values(log, 0)).hasSize(8);
+        assertThat(log.damage().isSound()).isTrue();
     }
 
     @Test

@@ -260,6 +260,22 @@ class RoleChangeTest {
         assertThat(broker.log(OFFSETS).logEndOffset()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, COORDINATOR_NOT_AVAILABLE", "3, COORDINATOR_LOAD_IN_PROGRESS"})
+    void anOffsetCommitOnAReplacedConnectionStaysOutOfTheLogUnlessItIsRepeatedThere(short version, Errors refusal) {
+        broker.lead(OFFSETS);
+        assertThat(errors(commitOffset(version, 100, 1))).containsOnly(Errors.NONE);
+        assertThat(errors(commitOffset(version, 60, 2))).containsOnly(Errors.NONE);
+
+        assertThat(errors(commitOffset(version, 100, 1))).containsOnly(refusal);
+        assertThat(errors(commitOffset(version, 101, 1))).containsOnly(refusal);
+        assertThat(broker.log(OFFSETS).logEndOffset()).isEqualTo(2);
+
+        assertThat(errors(commitOffset((short) 2, 7, 1))).as("another producer").containsOnly(Errors.NONE);
+        assertThat(errors(commitOffset(version, 101, 1))).containsOnly(Errors.NONE);
+        assertThat(errors(commitOffset(version, 102, 0))).containsOnly(Errors.NONE);
+    }
+
     @Test
     void verificationsDoNotWaitForACoordinatorThatHangsAfterAnotherIsElected() {
         broker.lead(OFFSETS);
@@ -509,6 +525,11 @@ class RoleChangeTest {
     }
 
     private CompletableFuture<AbstractResponse> commitOffset(short version) {
+        return commitOffset(version, 1, 0);
+    }
+
+    private CompletableFuture<AbstractResponse> commitOffset(short version, long offset, long connectedNs) {
+        broker.connectedNs = connectedNs;
         return broker.handle(new TxnOffsetCommitRequest(
                 new TxnOffsetCommitRequestData()
                         .setTransactionalId("producer-" + version)
@@ -516,7 +537,8 @@ class RoleChangeTest {
                         .setGroupId("group")
                         .setTopics(List.of(new TxnOffsetCommitRequestTopic()
                                 .setName(ORDERS.topic())
-                                .setPartitions(List.of(new TxnOffsetCommitRequestPartition().setCommittedOffset(1))))),
+                                .setPartitions(
+                                        List.of(new TxnOffsetCommitRequestPartition().setCommittedOffset(offset))))),
                 version));
     }
 

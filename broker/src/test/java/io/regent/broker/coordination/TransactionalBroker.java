@@ -87,6 +87,9 @@ final class TransactionalBroker implements AutoCloseable {
 
     volatile boolean clientsAreConnected = true;
 
+    /** When the connection of the next requests was opened. */
+    long connectedNs;
+
     TransactionalBroker(Path dir, FakePeer... peers) {
         broker = new TestBroker(ID, dir);
         Stream.of(peers).map(FakePeer::node).forEach(nodes::add);
@@ -236,6 +239,7 @@ final class TransactionalBroker implements AutoCloseable {
                 SecurityProtocol.PLAINTEXT,
                 ClientInformation.EMPTY,
                 false);
+        long openedNs = connectedNs;
         router.handle(new Request(context, request, new Request.Responder() {
             @Override
             public void reply(Request handled, AbstractResponse body) {
@@ -245,6 +249,11 @@ final class TransactionalBroker implements AutoCloseable {
             @Override
             public boolean isConnected(Request handled) {
                 return clientsAreConnected;
+            }
+
+            @Override
+            public long connectedNs() {
+                return openedNs;
             }
 
             @Override

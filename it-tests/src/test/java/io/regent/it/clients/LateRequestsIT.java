@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** With each client library, the coordinator closes the connection of a late commit or abort, and no other. */
+/** With each client library, the coordinator refuses a late commit or abort, and no other request. */
 @Tag("thorough")
 class LateRequestsIT {
-    /** What a broker logs when it closes such a connection. */
-    static final String LATE = "request is late";
+    /** What a broker logs when it refuses such a request. */
+    static final String LATE = "that may be late";
 
     private static final EndTxnDelay NETWORK = new EndTxnDelay();
     private static final List<TcpProxy> PROXIES = new ArrayList<>();
@@ -62,18 +62,18 @@ class LateRequestsIT {
 
     @ParameterizedTest
     @EnumSource
-    void onlyALateRequestCostsItsConnection(Library library) throws Exception {
+    void onlyALateRequestIsRefused(Library library) throws Exception {
         cluster.create(ItCluster.placed(library.name(), List.of(List.of(1, 2))));
-        int closedBefore = cluster.linesWith(LATE).size();
+        int refusedBefore = cluster.linesWith(LATE).size();
         try (SteppedProducer producer =
                 new SteppedProducer(library, PROXIES.getFirst().address())) {
             List<String> committed = new ArrayList<>(ordinaryDay(producer));
-            assertThat(cluster.linesWith(LATE)).hasSize(closedBefore);
+            assertThat(cluster.linesWith(LATE)).hasSize(refusedBefore);
             // KafkaJS never repeats an EndTxn, so it does not go on after a lost one.
             if (library != Library.KAFKAJS) {
                 committed.addAll(lateRequests(producer));
                 await().atMost(ItCluster.TIMEOUT)
-                        .untilAsserted(() -> assertThat(cluster.linesWith(LATE)).hasSize(closedBefore + 3));
+                        .untilAsserted(() -> assertThat(cluster.linesWith(LATE)).hasSize(refusedBefore + 3));
             }
             assertThat(CommittedRecords.of(cluster.bootstrap(), library.name())).isEqualTo(committed);
         }

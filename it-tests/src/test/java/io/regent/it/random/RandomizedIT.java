@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * or deleted only after its acknowledgement, and the audit lets Regent lead where later records have overtaken one.
  *
  * <p>Some rounds cut the network of two producers, and deliver their lost requests later, on connections that they have
- * left. One producer runs all its transactions in one epoch, and each must end as a whole. Three open cases are
- * excluded: a late Produce that was given up, a late TxnOffsetCommit, and a late commit that is the first request at a
+ * left. One producer runs all its transactions in one epoch, and each must end as a whole. These open cases are
+ * excluded: a late Produce or TxnOffsetCommit that was given up, and a late commit that is the first request at a
  * returned coordinator. The cuts begin once the producer has its epoch, since a late InitProducerId would fence it.
  * They spare Kafka's broker, whose coordinator does not protect.
  *

@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * <ul>
  *   <li>A late Produce that was given up. The writers repeat each one until it succeeds, even before an abort.
- *   <li>A late TxnOffsetCommit. The transactions have no offsets.
+ *   <li>A late TxnOffsetCommit that was given up. The transactions have no offsets.
  *   <li>A late commit that is the first request at a returned coordinator. After an election, the delivery waits until
  *       the writer has ended a transaction.
  * </ul>

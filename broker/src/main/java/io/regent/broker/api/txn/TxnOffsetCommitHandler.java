@@ -1,5 +1,8 @@
 package io.regent.broker.api.txn;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.regent.broker.api.group.OffsetPartitionFilter;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
@@ -10,6 +13,8 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.txn.ConnectionOrder;
+import io.regent.common.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,15 +33,17 @@ import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.ProducerIdAndEpoch;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves TxnOffsetCommit: commits a group's offsets in a transaction, after its coordinator has confirmed that the
- * group's partition is in it.
+ * group's partition is in it. A request that {@link ConnectionOrder} takes for late is refused, since its offsets would
+ * replace those of the producer's next transaction.
  *
  * <p>Any request thread may call it; the response comes when the offsets are replicated.
  */
-public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier verifier, MetadataCache metadata)
-        implements RequestHandler {
+public final class TxnOffsetCommitHandler implements RequestHandler {
     /** The handler also checks READ on each topic. */
     public static final Rule RULE = Rule.onTransactionalId(
                     TxnOffsetCommitRequest.class, body -> body.data().transactionalId())
@@ -47,6 +54,25 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
 
     private static final short FIRST_WITH_LOADING = 2;
     private static final short FIRST_WITH_ABORTABLE = 4;
+
+    /**
+     * The most producers whose connections are remembered, in about 4 MB. The one that was idle longest is forgotten.
+     */
+    private static final int MAX_PRODUCERS = 20_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TxnOffsetCommitHandler.class);
+
+    private final GroupRequests groups;
+    private final TransactionVerifier verifier;
+    private final MetadataCache metadata;
+    private final LoadingCache<ProducerIdAndEpoch, ConnectionOrder> connections =
+            CacheBuilder.newBuilder().maximumSize(MAX_PRODUCERS).build(CacheLoader.from(ConnectionOrder::new));
+
+    public TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier verifier, MetadataCache metadata) {
+        this.groups = groups;
+        this.verifier = verifier;
+        this.metadata = metadata;
+    }
 
     @Override
     public void handle(Request request) {
@@ -92,15 +118,36 @@ public record TxnOffsetCommitHandler(GroupRequests groups, TransactionVerifier v
                     // A commit that the producer has repeated or abandoned must not join its next transaction.
                     Errors refusal = request.isConnected() ? verified.refused().get(offsets) : Errors.NETWORK_EXCEPTION;
                     return refusal == null
-                            ? groups.commitInTransaction(
-                                            request.context(),
-                                            data,
-                                            accepted,
-                                            verified.guards().getOrDefault(offsets, VerificationGuard.SENTINEL))
-                                    .thenApply(TxnOffsetCommitHandler::afterVerification)
-                            : CompletableFuture.completedFuture(TxnOffsetCommitRequest.getErrorResponse(
-                                    data, refusal(refusal, request.header().apiVersion())));
+                            ? commitUnlessLate(
+                                    request,
+                                    data,
+                                    accepted,
+                                    verified.guards().getOrDefault(offsets, VerificationGuard.SENTINEL))
+                            : refused(data, refusal(refusal, request.header().apiVersion()));
                 });
+    }
+
+    private CompletableFuture<TxnOffsetCommitResponseData> commitUnlessLate(
+            Request request, TxnOffsetCommitRequestData data, TopicSnapshot accepted, VerificationGuard guard) {
+        ConnectionOrder order =
+                connections.getUnchecked(new ProducerIdAndEpoch(data.producerId(), data.producerEpoch()));
+        // The commits are queued in the order of their admission. The hash stands for a request, which can be large.
+        synchronized (order) {
+            if (order.admit(data.hashCode(), request.connectedNs(), true)) {
+                return groups.commitInTransaction(request.context(), data, accepted, guard)
+                        .thenApply(TxnOffsetCommitHandler::afterVerification);
+            }
+        }
+        LOG.info(
+                "Refused an offset commit of transactional id {} that may be late, because its producer has since used"
+                        + " a newer connection. A client that still waits for the response repeats the commit",
+                Printable.forLog(data.transactionalId()));
+        return refused(data, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+    }
+
+    private static CompletableFuture<TxnOffsetCommitResponseData> refused(
+            TxnOffsetCommitRequestData data, Errors error) {
+        return CompletableFuture.completedFuture(TxnOffsetCommitRequest.getErrorResponse(data, error));
     }
 
     /**

@@ -57,6 +57,32 @@ class LateRequestsTest {
     }
 
     @Test
+    void aClientWithAPoolIsRefusedOnceInEachEpoch() {
+        for (int epoch = 0; epoch < 2; epoch++) {
+            assertServed(add(DEBITS, OLD));
+            assertServed(end(true, NEW));
+            assertLate(add(DEBITS, OLD));
+            for (int transaction = 0; transaction < 3; transaction++) {
+                assertServed(add(DEBITS, OLD));
+                assertServed(end(true, transaction % 2 == 0 ? NEW : OLD));
+            }
+            initialize();
+        }
+    }
+
+    @Test
+    void aLateRequestClearsTheWayNeitherForAnotherOneNorForItsCopyOnAnotherConnection() {
+        assertServed(add(DEBITS, NEW));
+        assertServed(end(false, NEW));
+        assertServed(add(DEBITS, NEW));
+
+        assertLate(add(DEBITS, OLD));
+        assertLate(end(false, OLD));
+        assertLate(end(false, OLD - 1));
+        assertServed(end(true, NEW));
+    }
+
+    @Test
     void aReturnedCoordinatorLearnsTheConnectionFromTheNextTransaction() {
         assertServed(add(DEBITS, OLD));
         assertServed(end(true, NEW));
@@ -148,7 +174,7 @@ class LateRequestsTest {
 
     private void assertLate(CompletableFuture<PendingOperation.Outcome> outcome) {
         coordinator.finishWrites();
-        assertThat(outcome.resultNow()).isEqualTo(PendingOperation.Outcome.LATE);
+        assertThat(outcome.resultNow().error()).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
     }
 
     private void moveAndReturn() {

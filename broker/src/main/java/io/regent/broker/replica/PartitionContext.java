@@ -7,6 +7,8 @@ import io.regent.common.MonotonicTime;
 import io.regent.controller.status.UnreliablePeers;
 import io.regent.metadata.PartitionId;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -16,6 +18,7 @@ import java.util.function.Supplier;
  *
  * @param time for lag times, pauses and timeouts
  * @param brokerEpoch this broker's present epoch, the czxid of its registration
+ * @param confirmLeadership reads in ZooKeeper whether this broker still leads a partition; false if that is unknown
  * @param stoppedFollowers the brokers that this one has removed from an ISR, and that have not fetched since
  */
 public record PartitionContext(
@@ -28,6 +31,7 @@ public record PartitionContext(
         LongSupplier brokerEpoch,
         Fence fence,
         Takeover takeover,
+        Function<PartitionId, CompletableFuture<Boolean>> confirmLeadership,
         Supplier<UnreliablePeers> unreliablePeers,
         Set<Integer> stoppedFollowers,
         CommitFlushes flushes,

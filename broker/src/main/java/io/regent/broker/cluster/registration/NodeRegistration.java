@@ -6,6 +6,7 @@ import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.StartupCalls;
 import io.regent.controller.status.Replaceability;
 import io.regent.controller.zk.registry.BrokerRegistrar;
+import io.regent.controller.zk.registry.LeadershipChecks;
 import io.regent.controller.zk.registry.ProcessEvidence;
 import io.regent.controller.zk.registry.WriteFence;
 import io.regent.metadata.BrokerRegistration;
@@ -52,6 +53,7 @@ public final class NodeRegistration implements AutoCloseable {
     private final ClusterZnodes znodes;
     private final AddressClaim addresses;
     private final WriteFence fence;
+    private final LeadershipChecks leaderships;
     private final BrokerRegistrar registrar;
     private final BrokerRegistrar preferred;
     private volatile boolean removed;
@@ -66,6 +68,7 @@ public final class NodeRegistration implements AutoCloseable {
         this.znodes = cluster.znodes();
         this.addresses = new AddressClaim(config, znodes, evidence);
         this.fence = new WriteFence(session, id, () -> leaderEpochs.get());
+        this.leaderships = new LeadershipChecks(session, id);
         this.registrar = config.hasBrokerRole()
                 ? new BrokerRegistrar(session, BrokerZnode.PARENT, fence, evidence)
                 : new BrokerRegistrar(session, RegentNodeZnodes.CONTROLLERS, epoch -> {}, evidence);
@@ -138,6 +141,11 @@ public final class NodeRegistration implements AutoCloseable {
     /** As {@link WriteFence#mayBeTakenOver}. */
     public boolean mayBeTakenOver(PartitionId partition, int leaderEpoch, Set<Integer> isr, int minIsr) {
         return fence.mayBeTakenOver(partition, leaderEpoch, isr, minIsr);
+    }
+
+    /** As {@link LeadershipChecks#confirm}. */
+    public CompletableFuture<Boolean> confirmLeadership(PartitionId partition) {
+        return leaderships.confirm(partition);
     }
 
     /** Tells the fence where it finds the partitions that this broker leads. Call it before {@link #register}. */

@@ -5,6 +5,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.replica.LeaderState;
 import io.regent.broker.replica.Partition;
 import java.util.Optional;
+import org.apache.kafka.common.requests.FetchRequest;
 
 /**
  * Keeps a consumer from a replica that knows less than the consumer has already seen. A follower learns the high
@@ -52,6 +53,18 @@ record StaleWatermarks(int brokerId, MetadataCache metadata) {
         LeaderState.Takeover takeover = leader.get().takeover();
         boolean advancesSoon = nowMs - takeover.atMs() < MAX_TAKEOVER_MS && !partition.isUnderMinIsr();
         return advancesSoon ? takeover.endOffset() : Math.min(position, takeover.endOffset());
+    }
+
+    /**
+     * Whether the position may come from a leader that has replaced this one unnoticed, as during a pause. It is then
+     * out of range only if {@link LeaderState#confirm} succeeds. A consumer that sends leader epochs names the
+     * successor's, and is refused for that.
+     */
+    static boolean mayHaveReadFromSuccessor(Partition partition, PartitionLog log, FetchRequest.PartitionData wanted) {
+        return wanted.currentLeaderEpoch.isEmpty()
+                && wanted.lastFetchedEpoch.isEmpty()
+                && wanted.fetchOffset > log.logEndOffset()
+                && partition.leaderState().isPresent();
     }
 
     private boolean isOutsideIsr(Partition partition) {

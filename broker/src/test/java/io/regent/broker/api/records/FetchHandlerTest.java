@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Node;
@@ -43,6 +44,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A real handler and real logs, with connections that the test plays. */
 class FetchHandlerTest {
@@ -215,6 +218,40 @@ class FetchHandlerTest {
         assertThatIllegalArgumentException().isThrownBy(() -> handle(request));
         FakeAuthorizer.grant(Set.of());
         assertThat(handle(request).partition().errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, OFFSET_OUT_OF_RANGE", "false, NOT_LEADER_OR_FOLLOWER"})
+    void aPositionBeyondTheEndIsOutOfRangeOnlyIfTheBrokerStillLeads(boolean leads, Errors expected) {
+        broker.lead(1, 1, 2);
+        CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+        broker.confirmation = () -> confirmed;
+
+        Connection connection = fetchAt(150, Optional.empty());
+        assertThat(connection.response).isNull();
+        confirmed.complete(leads);
+        connection.submitted.remove().run();
+
+        assertThat(connection.partition().errorCode()).isEqualTo(expected.code());
+    }
+
+    @Test
+    void noOtherFetchWaitsForZooKeeper() {
+        broker.confirmation = CompletableFuture::new;
+        short outOfRange = Errors.OFFSET_OUT_OF_RANGE.code();
+        assertThat(fetchAt(150, Optional.empty()).partition().errorCode())
+                .as("with one replica")
+                .isEqualTo(outOfRange);
+
+        broker.lead(1, 1, 2);
+        assertThat(fetchAt(150, Optional.of(1)).partition().errorCode()).isEqualTo(outOfRange);
+        assertThat(fetchAt(-5, Optional.empty()).partition().errorCode()).isEqualTo(outOfRange);
+        assertThat(fetchAt(0, Optional.empty()).partition().errorCode()).isEqualTo(Errors.NONE.code());
+    }
+
+    private Connection fetchAt(long offset, Optional<Integer> leaderEpoch) {
+        var wanted = new FetchRequest.PartitionData(FROM_START.topicId, offset, 0, 1_000, leaderEpoch);
+        return handle(request(FetchMetadata.LEGACY, 0, Map.of(TestBroker.PARTITION, wanted)));
     }
 
     private Connection fetch(FetchMetadata session, int maxWaitMs) {

@@ -24,6 +24,7 @@ import io.regent.broker.replica.serving.OffsetQueries;
 import io.regent.common.MonotonicTime;
 import io.regent.controller.status.UnreliablePeers;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -73,6 +74,7 @@ final class SharedParts implements AutoCloseable {
                 () -> 1,
                 (partition, leaderEpoch, isr) -> true,
                 (partition, leaderEpoch, isr, minIsr) -> false,
+                partition -> CompletableFuture.completedFuture(true),
                 () -> UnreliablePeers.NONE,
                 ConcurrentHashMap.newKeySet(),
                 new CommitFlushes(),

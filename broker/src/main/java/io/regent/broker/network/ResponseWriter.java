@@ -160,7 +160,7 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
         if (hasPendingWrites() || length == 0) {
             return 0;
         }
-        if (!encrypted && length >= ZERO_COPY_FROM_BYTES && slice != unopened) {
+        if (!encrypted && length >= ZERO_COPY_FROM_BYTES && slice != unopened && SegmentRegion.IS_SUPPORTED.get()) {
             if (!gaps.isEmpty()) {
                 // The region must not overtake this chunk.
                 return 0;
@@ -168,7 +168,8 @@ final class ResponseWriter implements ResponseChannel, LogSlice.Sink {
             Optional<FileChannel> file = slice.openFile();
             if (file.isPresent()) {
                 writeBuffer();
-                context.write(new SegmentRegion(file.get(), slice, skipped, length));
+                context.write(new SegmentRegion(file.get(), slice, skipped, length))
+                        .addListener(SegmentRegion::written);
                 accepted = chunkBytes;
                 return length;
             }

@@ -1,10 +1,16 @@
 package io.regent.broker.network;
 
 import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.unix.Errors.NativeIoException;
+import io.netty.util.concurrent.Future;
 import io.regent.broker.log.LogSlice;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A part of a log segment's file that the kernel sends without a copy.
@@ -19,12 +25,35 @@ import java.nio.channels.WritableByteChannel;
  * <p>Older records are first loaded into the page cache, so that the send does not wait for the disk.
  */
 final class SegmentRegion extends DefaultFileRegion {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentRegion.class);
+
+    /** Linux's EINVAL, ENOSYS and EOPNOTSUPP, which Netty negates. */
+    private static final Set<Integer> UNSUPPORTED = Set.of(-22, -38, -95);
+
+    /** False once sendfile has turned out to be unsupported. This process then copies all records. */
+    static final AtomicBoolean IS_SUPPORTED = new AtomicBoolean(true);
+
     private final LogSlice slice;
 
     /** @param file from {@link LogSlice#openFile}; the region closes it */
     SegmentRegion(FileChannel file, LogSlice slice, int skipped, int length) {
         super(file, slice.position() + skipped, length);
         this.slice = slice;
+    }
+
+    /**
+     * Notes whether a region's write has failed because the file system lacks sendfile. Unlike the JDK, Netty's native
+     * transport does not copy the bytes then. It closes the connection, and the peer fetches again.
+     */
+    static void written(Future<?> write) {
+        if (write.cause() instanceof NativeIoException failure
+                && UNSUPPORTED.contains(failure.expectedErr())
+                && IS_SUPPORTED.getAndSet(false)) {
+            LOG.warn(
+                    "The kernel cannot send records straight from a log's file ({}). This broker copies them from now"
+                            + " on, which takes more CPU time",
+                    failure.getMessage());
+        }
     }
 
     /** Called by Netty's NIO transport to write. */

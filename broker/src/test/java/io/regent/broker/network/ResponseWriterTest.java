@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultFileRegion;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.Errors.NativeIoException;
 import io.netty.util.ReferenceCountUtil;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.TestSegment;
@@ -25,8 +29,11 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.apache.kafka.common.network.Send;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ResponseWriterTest {
     @TempDir
@@ -90,6 +97,33 @@ class ResponseWriterTest {
                     .isEqualTo(segment.file().sizeInBytes());
             assertThat(ReferenceCountUtil.release(region)).isTrue();
             assertThat(segment.file().channel().isOpen()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EINVAL, -22, true", "ENOSYS, -38, true", "EPIPE, -32, false"})
+    void recordsAreCopiedOnceSendfileHasProvedUnsupported(String name, int errno, boolean copied) throws IOException {
+        Assumptions.assumeTrue(Epoll.isAvailable(), "no epoll on this system");
+        try (TestSegment segment = segment(100_000)) {
+            channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void write(ChannelHandlerContext failing, Object region, ChannelPromise write) {
+                    ReferenceCountUtil.release(region);
+                    write.setFailure(new NativeIoException("sendfile", errno));
+                    failing.pipeline().remove(this);
+                }
+            });
+            writer(segment.all().toSend()).writeChunk();
+
+            writer(segment.all().toSend()).writeChunk();
+            reads.forEach(Runnable::run);
+            channel.runPendingTasks();
+
+            Object sent = written().getFirst();
+            assertThat(sent).as(name).isInstanceOf(copied ? ByteBuf.class : DefaultFileRegion.class);
+            ReferenceCountUtil.release(sent);
+        } finally {
+            SegmentRegion.IS_SUPPORTED.set(true);
         }
     }
 

@@ -74,9 +74,15 @@ public final class GroupRequests {
                     var join = ClassicMessages.of(request);
                     partition.memory().admitMember(join, context);
                     var result = groups.classicGroupJoin(Relocated.context(context), join, joined, true);
-                    if (joined.isDone()
-                            && joined.join().errorCode() == Errors.UNKNOWN_MEMBER_ID.code()
-                            && result.records().isEmpty()) {
+                    Errors refusal = joined.isDone() && result.records().isEmpty()
+                            ? Errors.forCode(joined.join().errorCode())
+                            : Errors.NONE;
+                    if (refusal == Errors.GROUP_MAX_SIZE_REACHED) {
+                        // The state machine has removed the refused member, but does not check whether the others
+                        // were waiting only for that one (KAFKA-21362).
+                        return ShardInternals.maybeCompleteJoin(groups, request.groupId());
+                    }
+                    if (refusal == Errors.UNKNOWN_MEMBER_ID) {
                         // For an unknown member, the state machine drops an empty modern group and writes
                         // no tombstones. Throwing makes the writer revert that change.
                         throw Errors.UNKNOWN_MEMBER_ID.exception();

@@ -114,6 +114,26 @@ class LocalGroupCoordinatorTest {
     }
 
     @Test
+    void theRebalanceOfAFullGroupEndsWhenItsLastOldMemberIsRefused() throws Exception {
+        coordinator.close();
+        coordinator = newCoordinator(1, PATIENT_COMMIT_TIMEOUT_MS, Map.of("group.max.size", "2"));
+        lead(1);
+        awaitLoaded();
+        String old = member().memberId();
+        var first = sendJoin(join("").memberId());
+        var second = sendJoin(join("").memberId());
+        assertThat(join("").errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
+        assertThat(stateOf(GROUP)).as("after a stranger's refusal").isEqualTo("PreparingRebalance");
+
+        assertThat(join(old).errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
+
+        assertThat(List.of(first.get(10, TimeUnit.SECONDS), second.get(10, TimeUnit.SECONDS)))
+                .allMatch(joined -> joined.errorCode() == Errors.NONE.code())
+                .flatMap(JoinGroupResponseData::members)
+                .hasSize(2);
+    }
+
+    @Test
     void offsetsAndMembersSurviveAFailover() throws Exception {
         lead(1);
         JoinGroupResponseData joined = join();
@@ -673,9 +693,13 @@ class LocalGroupCoordinatorTest {
     }
 
     private LocalGroupCoordinator newCoordinator(int partitionCount, int commitTimeoutMs) {
+        return newCoordinator(partitionCount, commitTimeoutMs, Map.of());
+    }
+
+    private LocalGroupCoordinator newCoordinator(int partitionCount, int commitTimeoutMs, Map<String, String> more) {
         LocalGroupCoordinator created = new LocalGroupCoordinator(
                 1,
-                LoggedPartitions.settings(dir, commitTimeoutMs, Map.of()),
+                LoggedPartitions.settings(dir, commitTimeoutMs, more),
                 partitions,
                 new StandbyLogs(partition -> Optional.empty(), 0, loadTime),
                 new Metrics(),
@@ -712,6 +736,10 @@ class LocalGroupCoordinatorTest {
     }
 
     private JoinGroupResponseData join(String memberId) throws Exception {
+        return sendJoin(memberId).get(10, TimeUnit.SECONDS);
+    }
+
+    private CompletableFuture<JoinGroupResponseData> sendJoin(String memberId) {
         byte[] subscription = ConsumerProtocol.serializeSubscription(new Subscription(List.of("events")))
                 .array();
         JoinGroupRequestProtocolCollection protocols = new JoinGroupRequestProtocolCollection();
@@ -726,8 +754,7 @@ class LocalGroupCoordinatorTest {
                                 .setSessionTimeoutMs(30_000)
                                 .setRebalanceTimeoutMs(30_000)
                                 .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
-                                .setProtocols(protocols))
-                .get(10, TimeUnit.SECONDS);
+                                .setProtocols(protocols));
     }
 
     private SyncGroupResponseData sync(JoinGroupResponseData joined) throws Exception {

@@ -14,6 +14,9 @@ import io.regent.kafka4.coordinator.group.generated.GroupMetadataKey;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import io.regent.kafka4.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestContext;
@@ -25,19 +28,25 @@ import org.apache.kafka.common.requests.RequestContext;
  * <p>This class changes no state. Used by the partition's events and its loader only.
  *
  * <p>Unused offsets and empty groups are deleted when {@code offsets.retention.minutes} has passed by the compared
- * clocks, and no commit is being written.
+ * clocks, and no commit is being written. For the offsets of a modern group without members, that time counts from its
+ * last member's departure, as for a classic group. Kafka 4 counts from each commit, and so deletes the offsets of quiet
+ * topics while an application restarts. No record has the time of the departure, so after a load it counts from the
+ * load.
  */
 final class GroupDeletions {
     private final GroupCoordinatorShard groups;
     private final OffsetWriters unreplicated;
     private final OpenTransactions transactions;
     private final GroupMemory memory;
+    private final long retentionMs;
 
     GroupDeletions(
             GroupCoordinatorShard groups,
             OffsetWriters unreplicated,
             OpenTransactions transactions,
-            GroupMemory memory) {
+            GroupMemory memory,
+            long retentionMs) {
+        this.retentionMs = retentionMs;
         this.memory = memory;
         this.groups = groups;
         this.unreplicated = unreplicated;
@@ -46,7 +55,28 @@ final class GroupDeletions {
 
     /** @param expired the tombstones of the shard's clean-up */
     List<CoordinatorRecord> ofExpiry(List<CoordinatorRecord> expired) {
-        return expired.stream().filter(tombstone -> !isBeingWritten(tombstone)).toList();
+        Set<String> spared = expired.stream()
+                .flatMap(tombstone -> groupOfOffset(tombstone).stream())
+                .distinct()
+                .filter(this::wasLeftRecently)
+                .collect(Collectors.toSet());
+        return expired.stream()
+                .filter(tombstone -> !isBeingWritten(tombstone))
+                .filter(tombstone -> groupOfOffset(tombstone)
+                        .or(() -> GroupRecords.modernGroupOf(tombstone))
+                        .filter(spared::contains)
+                        .isEmpty())
+                .toList();
+    }
+
+    private static Optional<String> groupOfOffset(CoordinatorRecord change) {
+        return change.key() instanceof OffsetCommitKey offset ? Optional.of(offset.group()) : Optional.empty();
+    }
+
+    /** The last change of a modern group without members is the departure of its last one. */
+    private boolean wasLeftRecently(String group) {
+        return memory.hasChangedWithin(group, retentionMs)
+                && ShardInternals.groupsOf(groups).group(group).isEmpty();
     }
 
     private boolean isBeingWritten(CoordinatorRecord tombstone) {

@@ -5,6 +5,7 @@ import io.regent.broker.budget.StateBudget;
 import io.regent.broker.group.records.GroupRecords;
 import io.regent.broker.group.records.RecordHeap;
 import io.regent.broker.group.settings.GroupKeys;
+import io.regent.common.ExpiryClock;
 import io.regent.kafka4.common.errors.ApiException;
 import io.regent.kafka4.common.errors.CoordinatorLoadInProgressException;
 import io.regent.kafka4.common.errors.GroupMaxSizeReachedException;
@@ -39,6 +40,9 @@ final class GroupMemory {
         /** The highest {@link #chosenBytes} that was loaded, or for which the budget had room. */
         long grantedBytes;
 
+        /** When a record of the group was last appended or loaded. */
+        long changedMs;
+
         long growth(Stream<CoordinatorRecord> changes) {
             return changes.mapToLong(change -> RecordHeap.bytesOf(change) - bytes.getOrDefault(change.key(), 0L))
                     .sum();
@@ -46,10 +50,12 @@ final class GroupMemory {
     }
 
     private final StateBudget budget;
+    private final ExpiryClock clock;
     private final Map<String, Account> accounts = new HashMap<>();
     private long inheritedBytes;
 
-    GroupMemory(StateBudget budget) {
+    GroupMemory(StateBudget budget, ExpiryClock clock) {
+        this.clock = clock;
         this.budget = budget;
     }
 
@@ -63,6 +69,11 @@ final class GroupMemory {
     /** Whether the log has live records of a modern group with this id. */
     boolean isModern(String group) {
         return accounts.containsKey(group);
+    }
+
+    /** Whether this is a modern group of which a record was appended or loaded within the given time. */
+    boolean hasChangedWithin(String group, long durationMs) {
+        return isModern(group) && clock.earlierMs() - accounts.get(group).changedMs < durationMs;
     }
 
     /** The keys of a modern group's live records. Members follow their assignments, as their tombstones must. */
@@ -120,6 +131,7 @@ final class GroupMemory {
     private void account(CoordinatorRecord change, boolean isInherited) {
         GroupRecords.modernGroupOf(change).ifPresent(group -> {
             Account account = accounts.computeIfAbsent(group, first -> new Account());
+            account.changedMs = clock.laterMs();
             long after = RecordHeap.bytesOf(change);
             Long before = after == 0 ? account.bytes.remove(change.key()) : account.bytes.put(change.key(), after);
             long growth = after - Objects.requireNonNullElse(before, 0L);

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -541,21 +542,42 @@ class ModernGroupsTest {
         return Lists.transform(events.list, ILoggingEvent::getFormattedMessage);
     }
 
-    @Test
-    void oldOffsetsExpireAsSoonAsTheLastMemberLeavesUnlikeThoseOfAClassicGroup() {
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void offsetsAreKeptForTheRetentionTimeAfterTheLastMemberHasLeft(boolean isStreams, boolean coordinatorMoves) {
         replicated(groups.commit(GROUP, 0, 7));
-        replicated(groups.commit("classic", 0, 7));
-        join(GROUP, "a");
+        if (isStreams) {
+            streamsHeartbeat(GROUP, 0);
+        } else {
+            join(GROUP, "a");
+        }
         groups.time.sleep(2 * SteppedGroups.RETENTION_MS);
-        groups.leave("classic", now(groups.join("classic", "b")));
+        groups.expire(SESSION_TIMEOUT_MS);
+        groups.replicate();
+        if (coordinatorMoves) {
+            groups.reload();
+        }
+
+        groups.time.sleep(SteppedGroups.RETENTION_MS - 1);
         groups.cleanUp();
         assertThat(groups.offsets(GROUP)).hasSize(1);
+        assertThat(groups.states()).isEqualTo(Map.of(GROUP, "Empty"));
 
-        replicated(heartbeat(of(GROUP, "a", LEAVE_EPOCH)));
+        groups.time.sleep(1);
+        groups.cleanUp();
+        assertThat(groups.offsets(GROUP)).isEmpty();
+        assertThat(groups.states()).isEmpty();
+    }
+
+    @Test
+    void aGroupWithMembersLosesTheOldOffsetsOfTopicsThatItDoesNotRead() {
+        replicated(groups.commit(GROUP, 0, 7));
+        groups.time.sleep(SteppedGroups.RETENTION_MS);
+        replicated(heartbeat(joining(GROUP, "a").setSubscribedTopicNames(List.of("other"))));
+
         groups.cleanUp();
 
         assertThat(groups.offsets(GROUP)).isEmpty();
-        assertThat(groups.offsets("classic")).hasSize(1);
     }
 
     @Test

@@ -123,6 +123,9 @@ public final class BrokerAssembly {
 
         var replication = new ReplicaAssembly(config, parts, self, storage, control, clock);
         ReplicaManager replicas = replication.start(settings, sensors, findings, fail);
+        if (config.hasBrokerRole()) {
+            self.metadata().compareWith(cluster.znodes()::currentTopics);
+        }
         var unannounced = new UnannouncedTopics(self.metadata(), initial.topics());
         Coordinators coordinators = new CoordinatorAssembly(config, parts, self, replicas, initial, timeOfDay)
                 .start(settings, features, unannounced, security.authorizer(), remote, sensors, findings);

@@ -4,12 +4,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -37,6 +39,10 @@ public final class MetadataCache {
     private volatile int controllerEpoch = -1;
     private volatile MetadataSnapshot current = MetadataSnapshot.EMPTY;
     private volatile Optional<UnannouncedTopics> unannounced = Optional.empty();
+    private volatile Optional<Supplier<CompletableFuture<List<String>>>> storedTopics = Optional.empty();
+
+    /** The broker epoch of the last update, or empty if the next update must compare the topics with ZooKeeper's. */
+    private volatile OptionalLong brokerEpoch = OptionalLong.empty();
 
     private MetadataCache(boolean forgetsEarlierTerms) {
         this.forgetsEarlierTerms = forgetsEarlierTerms;
@@ -62,6 +68,17 @@ public final class MetadataCache {
 
     void expect(UnannouncedTopics topics) {
         unannounced = Optional.of(topics);
+    }
+
+    /**
+     * Makes the cache drop the topics whose deletion this broker has missed. A controller announces a deletion once,
+     * and only to the registrations of that moment. So the topics are compared with ZooKeeper's whenever the broker
+     * epoch or the controller epoch of the updates changes.
+     *
+     * @param names reads the names of all topics, including every topic that was announced before the call
+     */
+    public void compareWith(Supplier<CompletableFuture<List<String>>> names) {
+        storedTopics = Optional.of(names);
     }
 
     /**
@@ -120,12 +137,46 @@ public final class MetadataCache {
     public synchronized Set<TopicPartition> update(UpdateMetadataRequest request) {
         boolean isNewTerm = forgetsEarlierTerms && request.controllerEpoch() > controllerEpoch;
         SnapshotUpdate update = new SnapshotUpdate(isNewTerm ? MetadataSnapshot.EMPTY : current);
-        MetadataSnapshot next = update.apply(request);
-        current = next;
+        MetadataSnapshot before = current;
+        boolean mayHaveMissed = request.controllerEpoch() != controllerEpoch
+                || !brokerEpoch.equals(OptionalLong.of(request.brokerEpoch()));
+        current = update.apply(request);
         controllerEpoch = request.controllerEpoch();
-        waits.forEach(wait -> wait.check(next));
-        listeners.forEach(listener -> announce(listener, next, update.deleted()));
+        brokerEpoch = OptionalLong.of(request.brokerEpoch());
+        announce(current, update.deleted());
+        if (mayHaveMissed && before.partitionCount() > 0) {
+            storedTopics.ifPresent(names -> dropMissing(before, names.get()));
+        }
         return update.deleted();
+    }
+
+    private void dropMissing(MetadataSnapshot known, CompletableFuture<List<String>> stored) {
+        // Not on ZooKeeper's thread, which must not wait for an update.
+        var _ = stored.thenApply(Set::copyOf)
+                .thenAcceptAsync(names -> drop(known.topics().stream()
+                        .filter(topic -> !names.contains(topic.name()))
+                        .toList()))
+                .exceptionally(failure -> {
+                    LOG.debug("Cannot compare the topics with ZooKeeper's; retrying at the next update", failure);
+                    brokerEpoch = OptionalLong.empty();
+                    return null;
+                });
+    }
+
+    /** Listeners are told of no deletion: ZooKeeper may only have lost a topic, whose offsets must then stay. */
+    private synchronized void drop(List<TopicMetadata> missing) {
+        MetadataSnapshot next = new SnapshotUpdate(current).remove(missing);
+        int dropped = current.topics().size() - next.topics().size();
+        if (dropped > 0) {
+            LOG.info("Removed {} topics from this broker's metadata, because ZooKeeper no longer has them", dropped);
+            current = next;
+            announce(next, Set.of());
+        }
+    }
+
+    private void announce(MetadataSnapshot now, Set<TopicPartition> deleted) {
+        waits.forEach(wait -> wait.check(now));
+        listeners.forEach(listener -> announce(listener, now, deleted));
     }
 
     /** A listener that fails affects neither the others nor the controller's request. */

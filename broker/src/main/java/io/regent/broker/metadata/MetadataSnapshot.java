@@ -163,6 +163,10 @@ public final class MetadataSnapshot {
         return topics;
     }
 
+    SortedMap<Integer, BrokerMetadata> brokerMap() {
+        return brokers;
+    }
+
     PMap<Uuid, String> nameMap() {
         return namesById;
     }

@@ -64,6 +64,20 @@ final class SnapshotUpdate {
         return new MetadataSnapshot(topics, namesById, brokers(request), controllerId, partitionCount);
     }
 
+    /** Removes these topics, except those that an update has changed since they were taken from a snapshot. */
+    MetadataSnapshot remove(List<TopicMetadata> gone) {
+        for (TopicMetadata topic : gone) {
+            if (topics.get(topic.name()) == topic) {
+                partitionCount -= topic.partitionCount();
+                replace(
+                        topic.name(),
+                        topic.id(),
+                        new TopicMetadata(topic.name(), topic.id(), new PartitionMetadata[0]));
+            }
+        }
+        return new MetadataSnapshot(topics, namesById, before.brokerMap(), before.controllerId(), partitionCount);
+    }
+
     /** The partitions that the request deleted. */
     Set<TopicPartition> deleted() {
         return deleted;

@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -21,6 +23,8 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MetadataCacheTest {
     private static final ListenerName CLIENTS = new ListenerName("CLIENTS");
@@ -70,6 +74,53 @@ class MetadataCacheTest {
                 .orElseThrow()
                 .partitions()
                 .getFirst();
+    }
+
+    private void update(int controllerEpoch, long brokerEpoch, UpdateMetadataPartitionState... states) {
+        cache.update(new UpdateMetadataRequest.Builder(
+                        (short) 8, 7, controllerEpoch, brokerEpoch, List.of(states), twoBrokers(), ids)
+                .build());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 101", "4, 100"})
+    void aNewRegistrationOrControllerDropsTheTopicsThatZooKeeperLacks(int controllerEpoch, long brokerEpoch) {
+        CompletableFuture<List<String>> stored = new CompletableFuture<>();
+        cache.compareWith(() -> stored);
+        List<TopicPartition> deletions = new CopyOnWriteArrayList<>();
+        cache.addListener((now, deleted) -> deletions.addAll(deleted));
+        update(3, 100, state("orders", 0, 1, 1), state("bills", 0, 1, 1), state("again", 0, 1, 1));
+
+        update(controllerEpoch, brokerEpoch);
+        update(controllerEpoch, brokerEpoch, state("new", 0, 1, 1), state("again", 0, 1, 1));
+        stored.complete(List.of("bills"));
+
+        MetadataSnapshot now =
+                cache.await(next -> !next.contains("orders"), 10_000).join();
+        assertThat(now.topicNames()).containsExactlyInAnyOrder("bills", "new", "again");
+        assertThat(now.partitionCount()).isEqualTo(3);
+        assertThat(now.topicName(ORDERS_ID)).isEmpty();
+        assertThat(now.aliveBrokers()).hasSize(2);
+        assertThat(deletions).as("which would remove offsets").isEmpty();
+    }
+
+    @Test
+    void ordinaryUpdatesReadNothingButRepeatAFailedRead() {
+        List<CompletableFuture<List<String>>> reads = new ArrayList<>();
+        cache.compareWith(() -> {
+            reads.add(new CompletableFuture<>());
+            return reads.getLast();
+        });
+        update(3, 100, state("orders", 0, 1, 1));
+        update(3, 100, state("bills", 0, 1, 1));
+        assertThat(reads).isEmpty();
+
+        update(3, 101);
+        reads.getFirst().completeExceptionally(new IllegalStateException("unreachable"));
+        update(3, 101);
+
+        assertThat(reads).hasSize(2);
+        assertThat(cache.current().topicNames()).hasSize(2);
     }
 
     @Test

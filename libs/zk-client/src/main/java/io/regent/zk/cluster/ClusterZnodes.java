@@ -185,6 +185,12 @@ public final class ClusterZnodes {
         return RetriedCall.call(session, handle -> handle.children(TopicZnode.PARENT));
     }
 
+    /** As {@link #topics}, but the list is current even if this session's server lags. */
+    public CompletableFuture<List<String>> currentTopics() {
+        return RetriedCall.call(
+                session, handle -> handle.sync(TopicZnode.PARENT).thenCompose(_ -> handle.children(TopicZnode.PARENT)));
+    }
+
     /** Whether any topic has a replica on this broker. It reads all topics. */
     public CompletableFuture<Boolean> hasReplicasOn(int brokerId) {
         return topics().thenCompose(names -> RetriedCall.call(

@@ -27,8 +27,9 @@ import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
  * the partition: no transaction has begun there since, and no other leader has written to the log. A write that has
  * failed stands for nothing. Forgetting a write is always safe, since it only causes a duplicate marker.
  *
- * <p>The markers of other transactions can wait for two such responses, which takes about a second with either kind of
- * coordinator. A leader whose own disk blocks the append still delays all markers.
+ * <p>With Regent's coordinator, the markers of other transactions can wait for two such responses, which takes about a
+ * second. Kafka's may queue a request for each transaction, so that they wait {@link #WAIT_MS} for each. A leader whose
+ * own disk blocks the append still delays all markers.
  *
  * <p>A repeated marker is appended again if its first write has failed or timed out, if the leader or the coordinator
  * has changed, if the producer has begun another write to the partition, if a response was lost, or if the write has

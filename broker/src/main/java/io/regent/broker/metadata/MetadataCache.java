@@ -71,9 +71,9 @@ public final class MetadataCache {
     }
 
     /**
-     * Makes the cache drop the topics whose deletion this broker has missed. A controller announces a deletion once,
-     * and only to the registrations of that moment. So the topics are compared with ZooKeeper's whenever the broker
-     * epoch or the controller epoch of the updates changes.
+     * Makes the cache drop the topics whose deletion this broker has missed. Regent's controller repeats only the
+     * recent deletions of its own term, and Kafka's repeats none. So the topics are compared with ZooKeeper's whenever
+     * the broker epoch or the controller epoch of the updates changes.
      *
      * @param names reads the names of all topics, including every topic that was announced before the call
      */

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 final class DeletedTopics {
 
-    /** Older deletions are forgotten. A broker that has missed those lists their topics until it restarts. */
+    /** Older deletions are forgotten. A Kafka broker that has missed those lists their topics until it restarts. */
     static final int MAX_PARTITIONS = 200_000;
 
     /** A topic takes about 2 KB here, however few partitions it has. */

@@ -270,16 +270,6 @@ public final class BrokerConfig extends AbstractConfig {
         return LogDirList.of(this);
     }
 
-    /**
-     * Applies {@link LogDirList#requireNamed} to a broker. It looks at this machine's disk, so it is no part of
-     * parsing.
-     */
-    public void requireLogDirs() {
-        if (hasBrokerRole()) {
-            LogDirList.requireNamed(given().keySet(), logDirs());
-        }
-    }
-
     public String zookeeperConnect() {
         return getString(ZkConfigs.ZK_CONNECT_CONFIG);
     }

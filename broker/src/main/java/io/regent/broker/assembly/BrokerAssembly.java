@@ -93,7 +93,7 @@ public final class BrokerAssembly {
     }
 
     private RunningNode start() {
-        config.requireLogDirs();
+        StartupCheck.requireLogDirs(config);
         CompletableFuture<ClusterConnection> connecting = connectToZooKeeper();
         CompletableFuture<InitialState> reading = readCluster(connecting);
         Policies policies = loadPlugins();

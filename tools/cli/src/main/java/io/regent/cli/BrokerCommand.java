@@ -3,6 +3,7 @@ package io.regent.cli;
 import io.regent.admin.common.CommandFailure;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.BrokerServer;
+import io.regent.broker.cluster.join.StartupCheck;
 import io.regent.broker.config.PropertiesFile;
 import io.regent.cli.common.BrokerArguments;
 import io.regent.cli.common.CommandHelp;
@@ -65,7 +66,7 @@ final class BrokerCommand implements Runnable {
         Service service = Service.ofThisProcess();
         BrokerConfig config = service.parse(() -> {
             BrokerConfig loaded = load(file, overrides);
-            loaded.requireLogDirs();
+            StartupCheck.requireLogDirs(loaded);
             return loaded;
         });
         if (config.hasBrokerRole()) {

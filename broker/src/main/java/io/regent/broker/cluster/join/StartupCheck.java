@@ -6,6 +6,7 @@ import io.regent.broker.StartupException;
 import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.InitialState;
 import io.regent.broker.cluster.VersionedConfig;
+import io.regent.broker.log.directory.LogDirList;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import java.util.List;
@@ -40,5 +41,12 @@ public final class StartupCheck {
                 .filter(finding -> finding.level() == level)
                 .map(finding -> finding.message() + " " + finding.remedy())
                 .toList();
+    }
+
+    /** Applies {@link LogDirList#requireNamed} to a broker. It needs no ZooKeeper, so it precedes the other checks. */
+    public static void requireLogDirs(BrokerConfig config) {
+        if (config.hasBrokerRole()) {
+            LogDirList.requireNamed(config.given().keySet(), config.logDirs());
+        }
     }
 }

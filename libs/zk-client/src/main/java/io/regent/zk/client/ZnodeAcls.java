@@ -102,4 +102,10 @@ public final class ZnodeAcls {
                 ? Op.create(create.getPath(), create.getData(), security.acls(create.getPath()), create.getFlags())
                 : op;
     }
+
+    /** Whether ZooKeeper's shell has chosen this ACL itself. It passes a new list for one that the user has typed. */
+    @SuppressWarnings("ReferenceEquality")
+    public static boolean isShellsDefault(List<ACL> acl) {
+        return acl == Ids.OPEN_ACL_UNSAFE;
+    }
 }

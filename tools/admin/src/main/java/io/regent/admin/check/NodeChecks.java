@@ -4,6 +4,7 @@ import io.regent.broker.BrokerConfig;
 import io.regent.broker.ConfigWarnings;
 import io.regent.broker.ListenerConfig;
 import io.regent.broker.RegentConfigs;
+import io.regent.broker.cluster.join.StartupCheck;
 import io.regent.broker.config.StoredOverrides;
 import io.regent.broker.security.tls.CertificateChecks;
 import io.regent.metadata.BrokerRegistration;
@@ -75,7 +76,7 @@ final class NodeChecks {
 
     static List<Finding> logDirs(BrokerConfig config) {
         try {
-            config.requireLogDirs();
+            StartupCheck.requireLogDirs(config);
             return List.of();
         } catch (ConfigException unnamed) {
             return invalid(unnamed);

@@ -1,13 +1,13 @@
 package io.regent.cli.znodes;
 
 import io.regent.zk.client.ZkSettings;
+import io.regent.zk.client.ZnodeAcls;
 import io.regent.zk.cluster.ClusterAcls;
 import java.io.IOException;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
@@ -35,10 +35,8 @@ final class ProtectingClient extends ZooKeeperAdmin {
         return super.create(path, data, aclOf(path, acl), mode, stat, ttl);
     }
 
-    // ZooKeeper's command passes this very constant by default, and a new list for an ACL that the user has typed.
-    @SuppressWarnings("ReferenceEquality")
     private List<ACL> aclOf(String path, List<ACL> given) {
-        return given == Ids.OPEN_ACL_UNSAFE
+        return ZnodeAcls.isShellsDefault(given)
                 ? ClusterAcls.forOwnZnodes(settings).security().acls(path)
                 : given;
     }

@@ -32,6 +32,7 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicDeletionDisabledException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -259,7 +260,7 @@ class ControllerOnlyTest {
             assertThatThrownBy(
                             () -> admin.createTopics(List.of(byDefault)).all().get())
                     .hasMessageContaining("default.replication.factor");
-            assertThatThrownBy(() -> askFor("stray", controller)).isInstanceOf(IOException.class);
+            assertThat(askFor("stray", controller).errorCounts()).containsOnlyKeys(Errors.UNKNOWN_TOPIC_OR_PARTITION);
             assertThat(admin.listTopics().names().get()).containsExactly("orders");
         }
     }
@@ -333,6 +334,27 @@ class ControllerOnlyTest {
         }
     }
 
+    @Test
+    void theControllerDoesNotCountAsABrokerForTheReplicasOfInternalTopics() throws Exception {
+        BrokerServer broker = cluster.start(
+                BROKER,
+                Map.of(
+                        "regent.node.roles",
+                        "broker",
+                        "controlled.shutdown.enable",
+                        "false",
+                        "regent.internal.topics.fit.enable",
+                        "true",
+                        "transaction.state.log.num.partitions",
+                        "1"));
+        try (Admin admin = TestCluster.admin(broker)) {
+            startController(CONTROLLER);
+            awaitController(admin, CONTROLLER);
+
+            assertThat(admin.fenceProducers(List.of("writer")).all()).succeedsWithin(PATIENCE);
+        }
+    }
+
     /** Allows everything, which a node without this class cannot know. */
     public static final class Lenient implements CreateTopicPolicy, AlterConfigPolicy {
         @Override
@@ -348,9 +370,9 @@ class ControllerOnlyTest {
         public void close() {}
     }
 
-    private static void askFor(String topic, BrokerServer node) throws IOException {
+    private static AbstractResponse askFor(String topic, BrokerServer node) throws IOException {
         try (TestClient client = new TestClient(Utils.getPort(TestCluster.address(node)))) {
-            client.call(new MetadataRequest.Builder(List.of(topic), true).build(), 0);
+            return client.call(new MetadataRequest.Builder(List.of(topic), true).build(), 0);
         }
     }
 

@@ -82,6 +82,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -113,6 +114,7 @@ public final class BrokerApis implements AutoCloseable {
             TransactionService transactions,
             MetadataCache metadata,
             UnannouncedTopics unannounced,
+            IntSupplier liveBrokers,
             BrokerShortage shortage,
             TopicRoom topicRoom,
             Optional<Authorizer> authorizer,
@@ -248,10 +250,7 @@ public final class BrokerApis implements AutoCloseable {
         GroupRequests groups = components.groups().requests();
         MetadataCache metadata = components.metadata();
         AutoTopicCreation creation = new AutoTopicCreation(
-                new AutoCreatedTopics(
-                        config,
-                        groups.topicConfigs(),
-                        () -> metadata.current().aliveBrokers().size()),
+                new AutoCreatedTopics(config, groups.topicConfigs(), components.liveBrokers()),
                 controller,
                 remote::createTopics,
                 components.shortage(),

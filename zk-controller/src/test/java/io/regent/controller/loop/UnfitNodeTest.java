@@ -466,6 +466,29 @@ class UnfitNodeTest extends LoopFixture {
     }
 
     @Test
+    void anUnfitControllerResignsOnlyOnceAnotherNodeHasTheControllerRole() {
+        protections = Map.of(Protection.NO_DELETION, "true");
+        for (int id : List.of(1, 2, 3, 4)) {
+            String roles = id < 4 ? "broker" : "broker,controller";
+            found.put(
+                    id,
+                    broker -> GivenSurveys.with(
+                            GivenSurveys.with(GivenSurveys.kafka39(broker), "delete.topic.enable", "false"),
+                            "regent.node.roles",
+                            roles));
+        }
+        join(Candidacy.PREFERRED);
+        winElection();
+
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).isEmpty();
+
+        registered(broker(1), broker(2), broker(3), broker(4));
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).hasSize(1);
+    }
+
+    @Test
     void aNodeThatProtectsMoreThanTheBrokersTakesOver() {
         protections = Map.of(Protection.REPLICATION_FACTOR, "3", Protection.NO_DELETION, "false");
         for (int id : List.of(1, 2, 3)) {

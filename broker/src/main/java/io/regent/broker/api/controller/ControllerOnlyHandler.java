@@ -34,9 +34,13 @@ public record ControllerOnlyHandler(
     /** Always served. UpdateMetadata comes from this node's own controller as soon as it is active. */
     private static final Set<ApiKeys> ALWAYS = EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.UPDATE_METADATA);
 
-    /** Any broker responds to these, so a client whose connection closes loses nothing. */
+    /** Any broker responds to these, so a client whose connection closes can ask another one. */
     private static final Set<ApiKeys> OF_ANY_BROKER =
             EnumSet.of(ApiKeys.METADATA, ApiKeys.FIND_COORDINATOR, ApiKeys.DESCRIBE_CLUSTER);
+
+    /** Without one of these, this node auto-creates no topic. A client's next Metadata request may reach a broker. */
+    private static final Set<Protection> OF_NEW_TOPICS =
+            EnumSet.of(Protection.CREATE_POLICY, Protection.NO_AUTO_CREATION, Protection.REPLICATION_FACTOR);
 
     private static final short FIRST_WITH_DELETION_DISABLED = 3;
 
@@ -46,7 +50,11 @@ public record ControllerOnlyHandler(
             request.disconnect("this node has the controller role only, and is not the active controller");
             return;
         }
-        missing.get().stream()
+        List<Protection> lacked = missing.get();
+        if (request.body() instanceof MetadataRequest body && lacked.stream().anyMatch(OF_NEW_TOPICS::contains)) {
+            body.data().setAllowAutoTopicCreation(false);
+        }
+        lacked.stream()
                 .filter(protection -> concerns(protection, request))
                 .findFirst()
                 .ifPresentOrElse(protection -> refuse(request, protection), () -> inner.handle(request));
@@ -59,19 +67,12 @@ public record ControllerOnlyHandler(
             case AUTHORIZER ->
                 key != ApiKeys.API_VERSIONS
                         && !(key.clusterAction && ofBrokers.contains(request.context().listenerName));
-            case CREATE_POLICY -> key == ApiKeys.CREATE_TOPICS || mayAutoCreate(request);
+            case CREATE_POLICY -> key == ApiKeys.CREATE_TOPICS;
             case ALTER_POLICY -> key == ApiKeys.ALTER_CONFIGS || key == ApiKeys.INCREMENTAL_ALTER_CONFIGS;
             case NO_DELETION -> key == ApiKeys.DELETE_TOPICS;
-            case NO_AUTO_CREATION -> mayAutoCreate(request);
-            case REPLICATION_FACTOR -> usesDefaultReplicas(request) || mayAutoCreate(request);
+            case NO_AUTO_CREATION -> false;
+            case REPLICATION_FACTOR -> usesDefaultReplicas(request);
         };
-    }
-
-    private static boolean mayAutoCreate(Request request) {
-        return request.body() instanceof MetadataRequest body
-                && body.allowAutoTopicCreation()
-                && !body.isAllTopics()
-                && !body.data().topics().isEmpty();
     }
 
     private static boolean usesDefaultReplicas(Request request) {

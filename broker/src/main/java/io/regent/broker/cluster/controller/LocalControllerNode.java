@@ -283,6 +283,13 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
                 .toList();
     }
 
+    /** The number of brokers in the metadata. That also lists an active controller-only node, which does not count. */
+    public int liveBrokers() {
+        return (int) node.status().registered().orElse(List.of()).stream()
+                .filter(broker -> metadata.current().isAlive(broker.id()))
+                .count();
+    }
+
     /** The protections that all brokers have, and this controller-only node lacks. */
     public List<Protection> missingProtections() {
         return node.status().findings().stream()

@@ -313,7 +313,11 @@ public final class BrokerApis implements AutoCloseable {
                 .register(
                         ApiKeys.ELECT_LEADERS,
                         Rule.IN_HANDLER,
-                        new ElectLeadersHandler(controller, metadata, new ElectionForwarder(remote::electLeaders)))
+                        new ElectLeadersHandler(
+                                controller,
+                                metadata,
+                                new ElectionForwarder(remote::electLeaders),
+                                components.replicas().missingLogs()))
                 .register(
                         ApiKeys.DESCRIBE_CONFIGS,
                         Rule.IN_HANDLER,

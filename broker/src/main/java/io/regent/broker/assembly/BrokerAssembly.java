@@ -29,8 +29,10 @@ import io.regent.broker.plugin.YammerReporters;
 import io.regent.broker.replica.control.ReplicaManager;
 import io.regent.common.MonotonicTime;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
 
@@ -106,7 +108,7 @@ public final class BrokerAssembly {
 
         FeatureMirror features = followFeatures(cluster);
         int id = BrokerIdentity.decide(config, cluster.znodes());
-        StartupCheck.run(config, id, cluster, initial);
+        Set<TopicPartition> missingLogs = StartupCheck.run(config, id, cluster, initial);
         Configuration settings = followConfig(id, cluster, initial, storage);
         network.bind(settings.current(), sensors);
         Member self = Member.identify(id, settings.current(), parts, cluster, network.server(), storage, sensors);
@@ -123,6 +125,7 @@ public final class BrokerAssembly {
 
         var replication = new ReplicaAssembly(config, parts, self, storage, control, clock);
         ReplicaManager replicas = replication.start(settings, sensors, findings, fail);
+        replicas.missingLogs().await(missingLogs, replication::notifyController);
         if (config.hasBrokerRole()) {
             self.metadata().compareWith(cluster.znodes()::currentTopics);
         }

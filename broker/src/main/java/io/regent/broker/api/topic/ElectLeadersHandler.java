@@ -9,6 +9,7 @@ import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.replica.control.MissingLogs;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Outcome;
@@ -40,9 +41,12 @@ import org.apache.kafka.common.requests.ElectLeadersResponse;
  * Serves ElectLeaders on the active controller. It responds once this broker knows the elected leaders, or at the
  * request's timeout (KIP-183, KIP-460).
  *
+ * <p>On every broker, an unclean election also gives up the {@link MissingLogs} of the partitions that it names.
+ *
  * <p>Any request thread may call it.
  */
-public record ElectLeadersHandler(LocalController controller, MetadataCache metadata, ElectionForwarder forwarder)
+public record ElectLeadersHandler(
+        LocalController controller, MetadataCache metadata, ElectionForwarder forwarder, MissingLogs missingLogs)
         implements RequestHandler {
 
     @Override
@@ -62,6 +66,7 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
         }
         ControllerRequests.ElectLeaders election = new ControllerRequests.ElectLeaders(
                 type(body.data()), partitions(body.data()), body.data().timeoutMs());
+        Set<TopicPartition> emptied = giveUpMissingLogs(election);
         if (!controller.isActive()) {
             request.reply(refused(
                     election.partitions().orElseGet(() -> allPartitions(metadata.current())),
@@ -71,8 +76,9 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
         }
         long sinceNanos = System.nanoTime();
         MetadataSnapshot before = metadata.current();
-        CompletableFuture<ElectLeadersResponse> local = controller
-                .request(election, ControllerResponse.LeadersElected.class)
+        // The controller elects a replica with a new log by itself, and would refuse the election until then.
+        CompletableFuture<ElectLeadersResponse> local = metadata.awaitLeaders(emptied, election.timeoutMs())
+                .thenCompose(_ -> controller.request(election, ControllerResponse.LeadersElected.class))
                 .thenCompose(reply -> metadata.await(
                                 now -> allKnown(reply, election.type(), now), remainingMs(election, sinceNanos))
                         .thenApply(now -> response(
@@ -90,6 +96,14 @@ public record ElectLeadersHandler(LocalController controller, MetadataCache meta
                 Responses.sendWhenDone(local, request, Function.identity());
             }
         });
+    }
+
+    private Set<TopicPartition> giveUpMissingLogs(ControllerRequests.ElectLeaders election) {
+        return missingLogs.giveUp(election.partitions().stream()
+                .filter(_ -> election.type() == ControllerRequests.ElectionType.UNCLEAN)
+                .flatMap(Set::stream)
+                .map(id -> new TopicPartition(id.topic(), id.partition()))
+                .toList());
     }
 
     /** Kafka's admin client does not repeat ElectLeaders after NOT_CONTROLLER, but it does after a disconnection. */

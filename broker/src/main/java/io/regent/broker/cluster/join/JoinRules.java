@@ -49,6 +49,7 @@ public final class JoinRules {
         if (facts.config().hasBrokerRole()) {
             rules.checkTieredReplicas();
             rules.checkDirectories();
+            rules.findings.addAll(ReplicaRules.of(facts));
             rules.checkProtocol();
             rules.checkRecordFormats();
         }

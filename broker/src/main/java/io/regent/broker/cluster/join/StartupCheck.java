@@ -7,10 +7,13 @@ import io.regent.broker.cluster.ClusterConnection;
 import io.regent.broker.cluster.InitialState;
 import io.regent.broker.cluster.VersionedConfig;
 import io.regent.broker.log.directory.LogDirList;
+import io.regent.broker.log.directory.MissingLogsMarker;
 import io.regent.metadata.Finding;
 import io.regent.metadata.Finding.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,19 +24,26 @@ public final class StartupCheck {
     private StartupCheck() {}
 
     /**
-     * Logs the warnings. Blocks.
+     * Logs the warnings. Blocks. The log directories must be locked, and not claimed yet.
      *
+     * @return the partitions that must stay offline because their logs are missing
      * @throws StartupException with all errors and their remedies
      */
-    public static void run(BrokerConfig config, int nodeId, ClusterConnection cluster, InitialState initial) {
+    public static Set<TopicPartition> run(
+            BrokerConfig config, int nodeId, ClusterConnection cluster, InitialState initial) {
         Map<String, Map<String, String>> topics =
                 Maps.transformValues(initial.topicConfigs(), VersionedConfig::overrides);
-        List<Finding> findings = JoinRules.of(new StoredFactsReader(cluster.session()).read(config, nodeId, topics));
+        StoredFacts facts = new StoredFactsReader(cluster.session()).read(config, nodeId, topics);
+        List<Finding> findings = JoinRules.of(facts);
         texts(findings, Level.WARNING).forEach(LOG::warn);
         List<String> errors = texts(findings, Level.ERROR);
         if (!errors.isEmpty()) {
             throw new StartupException(String.join(" ", errors));
         }
+        Set<TopicPartition> awaited = ReplicaRules.awaitedLogs(facts);
+        MissingLogsMarker.set(
+                facts.logDirs().stream().map(StoredFacts.LogDir::path).toList(), !awaited.isEmpty());
+        return awaited;
     }
 
     private static List<String> texts(List<Finding> findings, Level level) {

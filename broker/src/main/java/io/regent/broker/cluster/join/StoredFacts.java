@@ -23,13 +23,20 @@ public record StoredFacts(
         Map<String, Map<String, String>> topics,
         Set<TopicPartition> assignedTiered,
         List<LogDir> logDirs,
+        StoredReplicas replicas,
         Set<Trace> traces) {
 
     /**
      * @param version that of its meta.properties; empty if the directory is new or cannot be read
      * @param logs the partitions whose logs a broker would open there
+     * @param isUnclaimed whether it certainly has no meta.properties
      */
-    public record LogDir(Path path, Optional<MetaPropertiesVersion> version, Set<TopicPartition> logs) {}
+    public record LogDir(
+            Path path,
+            Optional<MetaPropertiesVersion> version,
+            Set<TopicPartition> logs,
+            boolean isUnclaimed,
+            boolean hasMissingLogsMarker) {}
 
     /** Something that the cluster has left behind. */
     public enum Trace {

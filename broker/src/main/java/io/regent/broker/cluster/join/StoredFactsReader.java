@@ -1,5 +1,7 @@
 package io.regent.broker.cluster.join;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.broker.BrokerConfig;
 import io.regent.broker.cluster.StartupCalls;
@@ -7,13 +9,14 @@ import io.regent.broker.cluster.TieringTraces;
 import io.regent.broker.cluster.join.StoredFacts.LogDir;
 import io.regent.broker.cluster.join.StoredFacts.Trace;
 import io.regent.broker.log.directory.DirectoryIdentity;
+import io.regent.broker.log.directory.MissingLogsMarker;
 import io.regent.broker.log.files.LogDirNames;
 import io.regent.broker.security.acl.AclLayout;
-import io.regent.metadata.Assignment;
 import io.regent.metadata.TieredTopics;
 import io.regent.metadata.TopicId;
 import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.DelegationTokenZnode;
+import io.regent.metadata.znode.DeleteTopicsZnode;
 import io.regent.metadata.znode.MigrationZnode;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.Calls;
@@ -27,6 +30,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,22 +72,26 @@ public final class StoredFactsReader {
                 Trace.TOKENS, hasChildren(List.of(DelegationTokenZnode.PARENT)),
                 Trace.METADATA_COPIED_TO_KRAFT, isCopiedToKRaft(),
                 Trace.TOPICS_WITHOUT_IDS, lackIds(topics.keySet()));
-        List<String> tiered = topics.keySet().stream()
-                .filter(topic -> TieredTopics.isTiered(topics.get(topic)))
-                .toList();
-        Set<TopicPartition> assigned =
-                assigned(tiered, nodeId, config.getBoolean(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG));
+        Map<String, TopicZnode.Content> remaining = remaining(
+                config.hasBrokerRole() ? topics.keySet() : Set.of(),
+                config.getBoolean(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG));
+        Set<String> tiered = Maps.filterValues(topics, TieredTopics::isTiered).keySet();
+        Set<TopicPartition> assigned = assigned(Maps.filterKeys(remaining, tiered::contains), nodeId);
         List<Path> paths = config.hasBrokerRole() ? config.logDirs() : List.of();
         List<LogDir> logDirs = paths.stream()
-                .map(dir -> new LogDir(dir, version(dir), logs(dir)))
+                .map(dir -> new LogDir(
+                        dir, version(dir), logs(dir), DirectoryIdentity.isAbsent(dir), MissingLogsMarker.isIn(dir)))
                 .toList();
+        StoredReplicas replicas = remaining.isEmpty()
+                ? StoredReplicas.NONE
+                : new StoredReplicasReader(session, nodeId, logDirs).read(remaining);
         Set<Trace> found = traces.keySet().stream()
                 .filter(trace -> StartupCalls.await(traces.get(trace)))
                 .collect(Collectors.toCollection(HashSet::new));
         if (!tiered.isEmpty() && hasTieredStorage(config, logDirs, assigned)) {
             found.add(Trace.TIERED_STORAGE);
         }
-        return new StoredFacts(config, nodeId, topics, assigned, logDirs, found);
+        return new StoredFacts(config, nodeId, topics, assigned, logDirs, replicas, found);
     }
 
     private boolean hasTieredStorage(BrokerConfig config, List<LogDir> logDirs, Set<TopicPartition> assigned) {
@@ -119,33 +127,49 @@ public final class StoredFactsReader {
 
     /** A node does not need these znodes for its work, so it also starts if it may not read them. */
     private CompletableFuture<Boolean> lookFor(Function<ZkHandle, CompletableFuture<Boolean>> trace) {
-        return RetriedCall.call(session, trace)
-                .exceptionallyCompose(thrown ->
-                        Errors.maybeUnwrapException(thrown) instanceof ZkFailure failure && failure.is(Code.NOAUTH)
-                                ? CompletableFuture.completedFuture(false)
-                                : CompletableFuture.failedFuture(thrown));
+        return unlessDenied(RetriedCall.call(session, trace), false);
+    }
+
+    private static <T> CompletableFuture<T> unlessDenied(CompletableFuture<T> read, T ifDenied) {
+        return read.exceptionallyCompose(
+                thrown -> Errors.maybeUnwrapException(thrown) instanceof ZkFailure failure && failure.is(Code.NOAUTH)
+                        ? CompletableFuture.completedFuture(ifDenied)
+                        : CompletableFuture.failedFuture(thrown));
     }
 
     private CompletableFuture<List<Znode>> topics(ZkHandle handle, Collection<String> names) {
-        List<String> paths = names.stream().map(TopicZnode::path).toList();
+        return readAll(handle, names.stream().map(TopicZnode::path).toList());
+    }
+
+    private CompletableFuture<List<Znode>> readAll(ZkHandle handle, List<String> paths) {
         return Calls.readAll(handle, paths, session.settings().maxInFlight())
                 .thenApply(read -> read.stream().flatMap(Optional::stream).toList());
     }
 
-    private Set<TopicPartition> assigned(List<String> names, int nodeId, boolean deletionEnabled) {
-        ClusterZnodes znodes = new ClusterZnodes(session);
-        Set<TopicPartition> assigned = new HashSet<>();
-        for (Znode topic : StartupCalls.await(RetriedCall.call(session, handle -> topics(handle, names)))) {
-            Assignment[] assignments =
-                    decode(topic).map(TopicZnode.Content::assignments).orElse(new Assignment[0]);
-            List<TopicPartition> own = IntStream.range(0, assignments.length)
-                    .filter(number -> assignments[number].replicas().contains(nodeId))
-                    .mapToObj(number -> new TopicPartition(nameOf(topic), number))
-                    .toList();
-            if (!own.isEmpty() && StartupCalls.await(znodes.remainingPartitions(nameOf(topic), deletionEnabled)) > 0) {
-                assigned.addAll(own);
+    /** Reads the znodes of those topics that are not being deleted. There are none if the node may not read one. */
+    private Map<String, TopicZnode.Content> remaining(Collection<String> names, boolean deletionEnabled) {
+        var read = RetriedCall.call(session, handle -> topics(handle, names));
+        var markers = RetriedCall.call(
+                session,
+                handle -> handle.children(DeleteTopicsZnode.PARENT)
+                        .thenCompose(marked -> readAll(handle, Lists.transform(marked, DeleteTopicsZnode::path))));
+        Map<String, Znode> markerByPath = Maps.uniqueIndex(
+                deletionEnabled ? StartupCalls.await(unlessDenied(markers, List.of())) : List.of(), Znode::path);
+        Map<String, TopicZnode.Content> remaining = new HashMap<>();
+        for (Znode topic : StartupCalls.await(unlessDenied(read, List.of()))) {
+            Znode marker = markerByPath.get(DeleteTopicsZnode.path(nameOf(topic)));
+            if (!ClusterZnodes.isMarked(topic, Optional.ofNullable(marker))) {
+                decode(topic).ifPresent(content -> remaining.put(nameOf(topic), content));
             }
         }
+        return remaining;
+    }
+
+    private static Set<TopicPartition> assigned(Map<String, TopicZnode.Content> topics, int nodeId) {
+        Set<TopicPartition> assigned = new HashSet<>();
+        topics.forEach((name, topic) -> IntStream.range(0, topic.assignments().length)
+                .filter(number -> topic.assignments()[number].replicas().contains(nodeId))
+                .forEach(number -> assigned.add(new TopicPartition(name, number))));
         return assigned;
     }
 

@@ -32,6 +32,7 @@ record ReplicaRemoval(
         HighWatermarkCheckpoints watermarks,
         ReplicaFetchers fetchers,
         TieredReplicas tiered,
+        MissingLogs missing,
         LeadershipListeners listeners) {
     private static final Logger LOG = LoggerFactory.getLogger("state.change.logger");
 
@@ -40,6 +41,7 @@ record ReplicaRemoval(
         partitions.remove(topicPartition).ifPresent(Partition::delete);
         watermarks.forget(topicPartition);
         tiered.forget(topicPartition);
+        missing.forget(topicPartition);
     }
 
     /** Completes requests that wait on a partition that is not led here any more, and notifies listeners. */

@@ -300,8 +300,8 @@ public final class ClusterZnodes {
                         read.getFirst().filter(found -> !deletionEnabled || !isMarked(found, read.getLast())));
     }
 
-    /** A mark that is older than the topic was made for an earlier topic of the same name. */
-    private static boolean isMarked(Znode topic, Optional<Znode> deletionMark) {
+    /** Whether the topic is marked for deletion. An older mark was made for an earlier topic of the same name. */
+    public static boolean isMarked(Znode topic, Optional<Znode> deletionMark) {
         return deletionMark.filter(mark -> mark.czxid() >= topic.czxid()).isPresent();
     }
 

@@ -7,6 +7,8 @@ import io.regent.admin.connect.Contact;
 import io.regent.admin.reading.Disks;
 import io.regent.admin.reading.LeaderOffsets;
 import io.regent.admin.reading.LogDir;
+import io.regent.admin.reading.NodeReport;
+import io.regent.common.HealthFinding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -62,6 +64,12 @@ record BrokerDetails(Node broker, ClientSettings settings) {
             return Maps.filterValues(
                     Maps.toMap(partitions, each -> ends.of(each).orElse(-1)), end -> end >= 0);
         });
+    }
+
+    /** What this broker knows to hold up writes. */
+    CompletableFuture<List<HealthFinding>> obstacles() {
+        return start(
+                List.of(), contact -> NodeReport.read(contact.probe()).health().obstacles());
     }
 
     private <T> CompletableFuture<T> start(T unknown, Query<T> query) {

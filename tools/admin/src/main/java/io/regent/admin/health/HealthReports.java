@@ -34,8 +34,13 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
     private static final long MAX_PAUSE_MS = 500;
 
     /** The codes of the obstacles that neither follow from a broker's failure nor show in the metadata. */
-    private static final Set<String> INDEPENDENT =
-            Set.of("writes-lack-space", "writes-lack-time", "invariant-violated", "replica-tiered", "topic-id-differs");
+    private static final Set<String> INDEPENDENT = Set.of(
+            "writes-lack-space",
+            "writes-lack-time",
+            "invariant-violated",
+            "replica-tiered",
+            "topic-id-differs",
+            "log-missing");
 
     public static HealthReports request(Collection<String> addresses, ClientSettings settings, Duration timeout) {
         return new HealthReports(addresses.stream()

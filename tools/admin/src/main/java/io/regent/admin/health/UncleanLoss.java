@@ -13,6 +13,7 @@ import io.regent.admin.groups.GroupReport;
 import io.regent.broker.metadata.PartitionMetadata;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +36,12 @@ import org.apache.kafka.common.TopicPartition;
 public record UncleanLoss(
         TopicPartition partition, int candidate, Map<Integer, Long> logEnds, Map<String, Long> commits) {
 
-    /** For those of the partitions that have a live replica and no leader. */
+    /** For those of the partitions that have a live replica and no leader. A missing log counts as an empty one. */
     public static Map<TopicPartition, UncleanLoss> read(
-            ClusterClient cluster, Map<TopicPartition, PartitionMetadata> partitions, Consumer<String> warnings) {
+            ClusterClient cluster,
+            Map<TopicPartition, PartitionMetadata> partitions,
+            MissingReplicas missing,
+            Consumer<String> warnings) {
         Map<Integer, Node> brokers = Maps.uniqueIndex(cluster.contact().brokers(), Node::id);
         var leaderless = Maps.filterValues(partitions, partition -> !partition.hasLeader());
         ListMultimap<Integer, TopicPartition> held = LinkedListMultimap.create();
@@ -52,8 +56,9 @@ public record UncleanLoss(
         Table<TopicPartition, String, Long> commits = readCommits(cluster, warnings);
         Map<TopicPartition, UncleanLoss> losses = new LinkedHashMap<>();
         leaderless.forEach((name, partition) -> {
-            Map<Integer, Long> logEnds = Maps.filterValues(
-                    Maps.transformValues(pending, ends -> ends.join().get(name)), Objects::nonNull);
+            Map<Integer, Long> logEnds = new HashMap<>(Maps.filterValues(
+                    Maps.transformValues(pending, ends -> ends.join().get(name)), Objects::nonNull));
+            missing.brokerOf(name).ifPresent(id -> logEnds.put(id, 0L));
             // Metadata may still list a replica as offline after its broker has returned, so its own response counts
             // first.
             partition.replicas().stream()

@@ -6,7 +6,9 @@ import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.Units;
 import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.connect.Contact;
+import io.regent.admin.health.MissingReplicas;
 import io.regent.admin.health.UncleanLoss;
+import io.regent.admin.operations.Polling;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.admin.topics.Selection;
@@ -33,6 +35,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.errors.EligibleLeadersNotAvailableException;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -161,8 +164,9 @@ public final class ElectCommand implements Callable<Integer> {
     }
 
     private int electUnclean(ClusterClient cluster, Map<TopicPartition, PartitionMetadata> partitions) {
+        MissingReplicas missing = MissingReplicas.read(cluster, partitions);
         Map<TopicPartition, UncleanLoss> losses =
-                new LinkedHashMap<>(UncleanLoss.read(cluster, partitions, options::warn));
+                new LinkedHashMap<>(UncleanLoss.read(cluster, partitions, missing, options::warn));
         if (lostStorage) {
             losses.replaceAll(
                     (name, loss) -> loss.ledByLongest(partitions.get(name).isr()));
@@ -184,6 +188,7 @@ public final class ElectCommand implements Callable<Integer> {
         if (execute.isGiven()) {
             // The report names the final loss, but there is none if the command fails or is interrupted.
             sentences(losses).forEach(options::warn);
+            startEmpty(cluster, missing);
             Map<TopicPartition, Integer> leaders =
                     elect(cluster, ElectionType.UNCLEAN, changes, PartitionMetadata::hasLeader);
             losses.replaceAll((partition, loss) -> loss.ledBy(leaders.getOrDefault(partition, loss.candidate())));
@@ -200,8 +205,36 @@ public final class ElectCommand implements Callable<Integer> {
         if (!missed.isEmpty()) {
             warnings.add("To keep these records, bring back " + Output.brokers(missed) + " instead.");
         }
+        if (!execute.isGiven() && !missing.brokers().isEmpty()) {
+            var brokers = missing.brokers().values().stream()
+                    .map(Node::id)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            warnings.add("Logs are missing on " + Output.brokers(brokers)
+                    + ". To keep their records, restart with the disk that has them instead.");
+        }
         String subject = lostStorage ? "that wait because of lost storage:" : "without a leader:";
         return changes.print(options, "Unclean election in the partitions " + subject, warnings);
+    }
+
+    /** Gives up missing logs, and repeats their election until the controller knows that the replicas are online. */
+    private void startEmpty(ClusterClient cluster, MissingReplicas missing) {
+        if (missing.brokers().isEmpty()) {
+            return;
+        }
+        missing.giveUp(cluster);
+        Set<TopicPartition> names = missing.brokers().keySet();
+        var _ = new Polling(options.output(), timeout.get())
+                .until(
+                        () -> cluster.await(
+                                cluster.admin()
+                                        .electLeaders(ElectionType.UNCLEAN, names)
+                                        .partitions(),
+                                "elect leaders"),
+                        results -> results.values().stream()
+                                .flatMap(Optional::stream)
+                                .noneMatch(EligibleLeadersNotAvailableException.class::isInstance));
     }
 
     /** Describes the losses. Thousands of partitions may wait, so those without a known loss share one sentence. */

@@ -134,6 +134,7 @@ class CheckAndStartTest {
         cluster.common.put("authorizer.class.name", "");
         migration(120);
         topic("ancient", 1, Map.of("message.format.version", "0.10.2"));
+        Files.createDirectory(logs.resolve("ancient-0"));
         cluster.write(TopicZnode.path("ancient"), "{\"version\":1,\"partitions\":{\"0\":[1]}}");
 
         assertThat(objections(check()))
@@ -159,6 +160,7 @@ class CheckAndStartTest {
         aclsAndTokens();
         migration(-1);
         topic("orders", 1, Map.of("message.format.version", "2.8", "remote.storage.enable", "false"));
+        Files.createDirectory(logs.resolve("orders-0"));
         cluster.write(TopicZnode.path("of-an-old-tool"), "{\"version\":1,\"partitions\":{\"0\":[1]}}");
 
         assertThat(objections(check(

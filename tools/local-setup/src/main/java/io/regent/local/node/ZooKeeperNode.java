@@ -1,5 +1,6 @@
 package io.regent.local.node;
 
+import com.google.common.base.Throwables;
 import io.regent.admin.common.CommandFailure;
 import io.regent.common.ExceptionText;
 import io.regent.zk.server.ZkServerSecurity;
@@ -84,7 +85,6 @@ public final class ZooKeeperNode implements Runnable {
                 announceServing("alone");
             }
         };
-        Runtime.getRuntime().addShutdownHook(new Thread(server::close, "zookeeper-shutdown"));
         String factory = StandaloneConnections.class.getName();
         System.getProperties().putIfAbsent(ServerCnxnFactory.ZOOKEEPER_SERVER_CNXN_FACTORY, factory);
         try {
@@ -92,6 +92,8 @@ public final class ZooKeeperNode implements Runnable {
         } finally {
             System.getProperties().remove(ServerCnxnFactory.ZOOKEEPER_SERVER_CNXN_FACTORY, factory);
         }
+        // SIGTERM ends the process without a return, which is safe because each acknowledged write is on the disk.
+        throw new CommandFailure("ZooKeeper has stopped after an error, which its log describes");
     }
 
     private void runInEnsemble() throws IOException, AdminServerException {
@@ -99,7 +101,13 @@ public final class ZooKeeperNode implements Runnable {
         Thread watch = new Thread(() -> announceOnceInEnsemble(member), "zookeeper-announcer");
         watch.setDaemon(true);
         watch.start();
-        member.runFromConfig(config);
+        try {
+            member.runFromConfig(config);
+        } catch (RuntimeException e) {
+            // A member wraps the failure to load its data.
+            Throwables.throwIfInstanceOf(Throwables.getRootCause(e), IOException.class);
+            throw e;
+        }
     }
 
     /** Waits without a limit: a quorum depends on the other members. */

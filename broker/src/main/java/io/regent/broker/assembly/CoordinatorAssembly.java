@@ -117,6 +117,11 @@ record CoordinatorAssembly(
                         topic -> self.cluster().znodes().remainingPartitions(topic, config.deleteTopicEnable())));
         parts.push("transaction coordinator", transactions);
         transactions.start();
+        if (config.hasBrokerRole()) {
+            // Metadata comes from a controller that knows this broker, and can therefore give it ids.
+            self.metadata()
+                    .addListener((now, deleted) -> transactions.producerIds().reserveFirst());
+        }
         replicas.leadershipListeners().add(transactions);
         return transactions;
     }

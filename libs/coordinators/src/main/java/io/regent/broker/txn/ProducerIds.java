@@ -7,6 +7,7 @@ import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Generates cluster-wide unique producer ids, from blocks that the controller reserves for this broker.
@@ -51,6 +52,16 @@ public final class ProducerIds {
         this.reserve = reserve;
     }
 
+    /**
+     * Reserves the first block, unless that has happened. New producers can then start while ZooKeeper is down. A
+     * failure harms no client yet, so it is no reason to warn.
+     */
+    public synchronized void reserveFirst() {
+        if (current == null && following == null) {
+            var _ = reserveNext(Level.DEBUG);
+        }
+    }
+
     /** A new id; fails with the retriable COORDINATOR_LOAD_IN_PROGRESS while no block can be reserved. */
     public CompletableFuture<Long> next() {
         CompletableFuture<Void> awaited;
@@ -58,7 +69,7 @@ public final class ProducerIds {
             if (hasId()) {
                 return CompletableFuture.completedFuture(take());
             }
-            awaited = reserveNext();
+            awaited = reserveNext(Level.WARN);
         }
         return awaited.handle((done, failure) -> takeAfterReserving());
     }
@@ -86,29 +97,30 @@ public final class ProducerIds {
         long id = next++;
         long left = current.last() - id;
         if (following == null && left * 100 <= current.size() * PREFETCH_AT_PERCENT) {
-            var _ = reserveNext();
+            var _ = reserveNext(Level.WARN);
         }
         return id;
     }
 
     @GuardedBy("this")
-    private CompletableFuture<Void> reserveNext() {
+    private CompletableFuture<Void> reserveNext(Level ofFailure) {
         if (reserving.isDone()) {
             reserving = reserve.get().handle((block, failure) -> {
-                reserved(block, failure);
+                reserved(block, failure, ofFailure);
                 return null;
             });
         }
         return reserving;
     }
 
-    private synchronized void reserved(Block block, Throwable failure) {
+    private synchronized void reserved(Block block, Throwable failure, Level ofFailure) {
         if (failure == null) {
             following = block;
         } else {
-            LOG.warn(
-                    "Failed to reserve a block of producer ids: {}. Retrying with the next InitProducerId request.",
-                    Errors.maybeUnwrapException(failure).toString());
+            LOG.atLevel(ofFailure)
+                    .log(
+                            "Failed to reserve a block of producer ids: {}. Retrying with the next InitProducerId request.",
+                            Errors.maybeUnwrapException(failure).toString());
         }
     }
 }

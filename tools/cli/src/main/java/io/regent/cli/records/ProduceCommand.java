@@ -382,15 +382,22 @@ public final class ProduceCommand implements Callable<Integer> {
 
     /** The producer does not say why its retries have failed, so this asks the cluster. */
     private String explain(Throwable failure, Destination destination) {
-        if (!(failure instanceof RetriableException)) {
+        // Records do not time out while the producer waits for its id, so they fail only when it is closed.
+        boolean lacksId = String.valueOf(failure.getMessage()).contains("closed forcefully");
+        if (!lacksId && !(failure instanceof RetriableException)) {
             return Background.reason(failure);
         }
-        CompletableFuture<List<String>> problems = Background.start(() -> HealthFinding.sentences(ClusterHealth.read(
-                        destination, DIAGNOSIS_TIMEOUT, DIAGNOSIS_TIMEOUT, contact -> contact.metadata(List.of(topic)))
-                .partitions()
-                .problems()));
+        CompletableFuture<List<String>> problems = Background.start(() -> {
+            ClusterHealth health = ClusterHealth.read(
+                    destination, DIAGNOSIS_TIMEOUT, DIAGNOSIS_TIMEOUT, contact -> contact.metadata(List.of(topic)));
+            List<HealthFinding> ofTopic = health.partitions().problems();
+            return HealthFinding.sentences(lacksId || ofTopic.isEmpty() ? health.problems() : ofTopic);
+        });
         List<String> reasons = Background.failureOf(problems).map(List::of).orElseGet(problems::join);
-        return "no acknowledgement within " + Units.duration(timeout.get()) + " (a broker may still have stored some); "
+        String within = " within " + Units.duration(timeout.get());
+        return (lacksId
+                        ? "no producer id" + within + " (brokers get these ids from the controller and ZooKeeper); "
+                        : "no acknowledgement" + within + " (a broker may still have stored some); ")
                 + (reasons.isEmpty() ? "see: " + destination.suggest("health") : String.join("; ", reasons));
     }
 }

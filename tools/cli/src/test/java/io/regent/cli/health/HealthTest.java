@@ -251,6 +251,8 @@ class HealthTest {
                             () -> assertThat(regent.run("health").exitsWith(1).out())
                                     .startsWith("Unhealthy")
                                     .contains("broker 1 cannot reach ZooKeeper", "broker 2 cannot reach ZooKeeper"));
+            // This is the first producer since the brokers have started.
+            regent.produce("a\n", "restored").exitsWith(0);
             for (String broker : Splitter.on(',').split(regent.bootstrap())) {
                 new Clients(broker).run("health --broker-only").exitsWith(0);
             }

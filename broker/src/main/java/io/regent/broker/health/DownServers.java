@@ -39,13 +39,6 @@ public final class DownServers {
                 : finding;
     }
 
-    /** Whether the finding is about this server. Its position decides only if it has no address. */
-    public static boolean isAbout(HealthFinding finding, int position, String address) {
-        return hasAddress(finding)
-                ? addressIn(finding).equals(address)
-                : finding.kind().equals(UNNAMED) && finding.values().getFirst().equals(Integer.toString(position));
-    }
-
     /**
      * Keeps one warning for each server, and all other findings. Brokers may list the servers in different orders, and
      * only some may have revealed the address.

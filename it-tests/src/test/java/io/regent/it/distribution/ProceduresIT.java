@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -90,7 +91,8 @@ class ProceduresIT {
         host4.run(ensemble.block("echo 4"));
         host4.awaitServing(ZOOKEEPER);
         restartServers(four, 1, 2, 3);
-        tellBrokers(1, 2, 3, 4);
+        changeConnect(1, 2, 3, 4);
+        host1.run(ensemble.block("shutdown -r"));
         finishStep("an added server");
 
         tellBrokers(1, 2, 3);
@@ -206,28 +208,40 @@ class ProceduresIT {
 
     private boolean leads(GuideHost host) {
         try {
-            return host1.run(ensemble.block("srvr").replace("host1 host2 host3", "host" + host.id()))
-                    .contains("Mode: leader");
+            return Pattern.compile("(?m)^" + Pattern.quote(host.localized("host" + host.id() + ":2181")) + " +leader")
+                    .matcher(host1.run(
+                            "regent controller --zookeeper host1:2181,host2:2181,host3:2181,host4:2181/kafka"))
+                    .find();
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
     }
 
     private void tellBrokers(int... ids) throws Exception {
+        changeConnect(ids);
+        host1.run(Guide.read("maintenance").block("for id"));
+    }
+
+    private void changeConnect(int... ids) throws Exception {
         String connect = hosts(ids).stream()
                 .map(host -> "host" + host.id() + ":2181")
                 .collect(Collectors.joining(",", "", "/kafka"));
         cluster.onThreeHosts(host ->
                 host.write(SERVER, cluster.plainBroker(host).replaceFirst("(?<=zookeeper.connect=).*", connect)));
         host1.run("export REGENT_ZOOKEEPER=" + connect);
-        host1.run(Guide.read("maintenance").block("for id"));
     }
 
-    /** Checks that the other two servers are a majority of the ensemble, by a write while this one is down. */
+    /**
+     * Checks that the other two servers are a majority of the ensemble, by a write while this one is down. The gates
+     * must close at once.
+     */
     private void assertThatServersOutlive(GuideHost host) throws Exception {
         host.kill(ZOOKEEPER);
         await().atMost(ItCluster.TIMEOUT).until(() -> hosts(1, 2, 3, 4).stream().anyMatch(this::leads));
         host1.run("regent znodes shell create -s /written");
+        assertThat(host1.run("! regent maintenance check 1")).contains("no server to spare");
+        assertThat(host1.run("! regent health --wait --timeout 4s"))
+                .containsPattern("Timed out.*ZooKeeper server 3 of 3");
         host.run("systemctl start regent-zookeeper");
         host.awaitServing(ZOOKEEPER);
     }

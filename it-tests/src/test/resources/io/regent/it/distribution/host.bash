@@ -11,6 +11,11 @@ getent() { echo "127.0.0.1 STREAM $2"; }
 
 ssh() { ROOT=${ROOT%/*}/$1 bash -c "${*:2}"; }
 
+# It returns before the host goes down. The broker starts first, so that it may be in sync while ZooKeeper's server is not.
+shutdown() {
+    (systemctl stop regent-zookeeper && systemctl start regent && sleep 5 && systemctl start regent-zookeeper) </dev/null >/dev/null 2>&1 &
+}
+
 # Like systemd, it does not wait until a service serves.
 systemctl() {
     local service

@@ -1,23 +1,12 @@
 package io.regent.zk.client;
 
-import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import io.regent.common.net.HostResolver;
 import io.regent.zk.client.EnsembleServer.State;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
-import java.net.SocketTimeoutException;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
-import org.apache.zookeeper.client.ConnectStringParser;
 
 /**
  * Finds the servers of {@code zookeeper.connect} that are down, by sending {@code srvr} to each of them in rounds. It
@@ -59,11 +48,7 @@ public final class EnsembleWatch implements AutoCloseable {
     EnsembleWatch(ZkSettings settings, HostResolver resolver) {
         this.security = settings.security();
         this.resolver = resolver;
-        this.watched = Splitter.on(',')
-                .trimResults()
-                .omitEmptyStrings()
-                .splitToStream(settings.servers())
-                .distinct()
+        this.watched = ZkSettings.entriesOf(settings.connect()).stream()
                 .map(address -> new Watched(new EnsembleServer(address, State.UNKNOWN), 0))
                 .toList();
     }
@@ -89,46 +74,12 @@ public final class EnsembleWatch implements AutoCloseable {
                 .toList();
     }
 
-    /** Queries the addresses of one entry until one serves. A name that has never had an address does not respond. */
     private State query(String entry) {
-        InetSocketAddress name =
-                new ConnectStringParser(entry).getServerAddresses().getFirst();
-        List<InetAddress> addresses = resolver.resolve(name.getHostString())
-                .orTimeout(QUERY_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .exceptionally(unresolved -> List.of())
-                .join();
-        Set<State> found = EnumSet.noneOf(State.class);
-        for (InetAddress address : addresses) {
-            found.add(thread.isShutdown() ? State.UNKNOWN : query(new InetSocketAddress(address, name.getPort())));
-            if (found.contains(State.SERVING)) {
-                return State.SERVING;
-            }
-        }
-        return found.contains(State.UNKNOWN) ? State.UNKNOWN : State.NOT_RESPONDING;
-    }
-
-    private State query(InetSocketAddress server) {
-        try {
-            return stateOf(ServerStatus.readWith(tls, server, security, QUERY_TIMEOUT_MS));
-        } catch (ConnectException
-                | NoRouteToHostException
-                | ServerStatus.UnusableAddressException
-                | SocketTimeoutException e) {
-            return State.NOT_RESPONDING;
-        } catch (SSLException e) {
-            tls.forget();
-            return State.UNKNOWN;
-        } catch (IOException e) {
-            return State.UNKNOWN;
-        }
-    }
-
-    /** Interprets a response to {@code srvr}. A read-only server has lost its quorum, and accepts no broker. */
-    private static State stateOf(String response) {
-        if (response.contains("not currently serving") || response.contains("Mode: read-only")) {
-            return State.NOT_RESPONDING;
-        }
-        return response.contains("Mode: ") ? State.SERVING : State.UNKNOWN;
+        return switch (ServerRole.ask(entry, security, QUERY_TIMEOUT_MS, resolver, tls)) {
+            case LEADER, FOLLOWER, OBSERVER, STANDALONE -> State.SERVING;
+            case UNKNOWN, DISCONNECTS -> State.UNKNOWN;
+            case NOT_SERVING, UNREACHABLE -> State.NOT_RESPONDING;
+        };
     }
 
     /** Ends the rounds. It does not wait for a running query, which ends with its timeout. */

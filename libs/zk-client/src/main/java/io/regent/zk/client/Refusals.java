@@ -200,7 +200,7 @@ final class Refusals {
      * Whether one side has deliberately rejected the other. False if the connection was merely closed, as by a server
      * that is starting.
      */
-    private static boolean isDecision(IOException e) {
+    static boolean isDecision(IOException e) {
         return e instanceof SSLException
                 && (rejectsServer(e)
                         || String.valueOf(e.getMessage()).matches(".*(fatal alert|No appropriate protocol).*"));

@@ -1,8 +1,10 @@
 package io.regent.zk.client;
 
+import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.util.List;
 import org.apache.zookeeper.client.ConnectStringParser;
 
 /**
@@ -54,6 +56,16 @@ public record ZkSettings(
     public String servers() {
         int slash = connect.indexOf('/');
         return slash < 0 ? connect : connect.substring(0, slash);
+    }
+
+    /** Returns the distinct servers of a connect string, each as {@code host:port}, in their order. */
+    public static List<String> entriesOf(String connect) {
+        return Splitter.on(',')
+                .trimResults()
+                .omitEmptyStrings()
+                .splitToStream(connect.split("/", 2)[0])
+                .distinct()
+                .toList();
     }
 
     /** The chroot that holds the cluster's znodes; empty for the root. */

@@ -5,12 +5,12 @@ import com.google.common.collect.Sets;
 import io.regent.admin.common.LockoutText;
 import io.regent.admin.common.Units;
 import io.regent.admin.health.HealthReports;
+import io.regent.admin.health.ZooKeeperServers;
 import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.ClusterSpace;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
-import io.regent.broker.health.DownServers;
 import io.regent.common.HealthFinding;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.zk.shared.OperationZnodes;
@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Whether brokers can be stopped, as text and as JSON. Immutable.
@@ -38,6 +39,7 @@ import java.util.function.Function;
  * @param others the other brokers that are in maintenance
  * @param lockout what would keep the brokers from starting again
  * @param unchecked what could not be checked, and why
+ * @param includesHosts whether the brokers' hosts may stop too, and with them a server of ZooKeeper
  */
 public record StopVerdict(
         SortedSet<Integer> brokers,
@@ -45,7 +47,9 @@ public record StopVerdict(
         RestartCheck check,
         ClusterSpace space,
         Optional<Lockout> lockout,
-        List<String> unchecked) {
+        List<String> unchecked,
+        ZooKeeperServers zooKeeper,
+        boolean includesHosts) {
 
     /**
      * Reads the image, which must be newer than the marks: an older image may show a broker in sync that has been
@@ -80,11 +84,25 @@ public record StopVerdict(
                 RestartCheck.of(brokers, image, space),
                 space,
                 cluster.lockout(),
-                unchecked);
+                unchecked,
+                cluster.zooKeeperServers()
+                        .withReported(HealthReports.of(
+                                        List.copyOf(space.reports().values().values()))
+                                .warnings()),
+                false);
+    }
+
+    /** Returns the verdict for a stop of the brokers together with their hosts. */
+    public StopVerdict withHosts() {
+        return new StopVerdict(brokers, others, check, space, lockout, unchecked, zooKeeper, true);
+    }
+
+    private boolean risksQuorum() {
+        return includesHosts && zooKeeper.isQuorumAtRisk();
     }
 
     public boolean isSafe() {
-        return check.atRisk().isEmpty() && lockout.isEmpty() && unchecked.isEmpty();
+        return check.atRisk().isEmpty() && lockout.isEmpty() && unchecked.isEmpty() && !risksQuorum();
     }
 
     public List<String> lines() {
@@ -97,10 +115,17 @@ public record StopVerdict(
             lines.add(stopping + " is not safe.");
         } else if (!unchecked.isEmpty()) {
             lines.add(stopping + " may not be safe.");
+        } else if (risksQuorum()) {
+            lines.add(stopping + " puts no partition at risk, but stopping a host is not safe.");
         } else {
             lines.add(stopping + (check.neverSafe().isEmpty() ? " is safe." : " is as safe as it can be."));
         }
         obstacle().ifPresent(text -> lines.add("Repair this first: " + text + "."));
+        if (zooKeeper.isQuorumAtRisk()) {
+            lines.add("ZooKeeper's quorum has no server to spare.");
+        } else if (includesHosts && zooKeeper.isNeverSafe()) {
+            lines.add("ZooKeeper has too few servers to spare one, so it is down while any of their hosts is.");
+        }
         warnings().forEach(text -> lines.add("Warning: " + text + "."));
         lines.addAll(space.lines());
         if (!others.isEmpty()) {
@@ -118,11 +143,10 @@ public record StopVerdict(
         return lines;
     }
 
-    /** Returns the ZooKeeper servers that brokers report as down. Stopping only a broker stays safe without them. */
     private List<String> warnings() {
-        return HealthReports.of(List.copyOf(space.reports().values().values())).warnings().stream()
-                .filter(DownServers::isWarning)
-                .map(HealthFinding::sentence)
+        return Stream.concat(
+                        HealthFinding.sentences(zooKeeper.warnings()).stream(),
+                        zooKeeper.gap().filter(gap -> includesHosts).stream())
                 .toList();
     }
 
@@ -161,7 +185,8 @@ public record StopVerdict(
                 .with("neverSafe", Lists.transform(check.neverSafe(), StopVerdict::document))
                 .with("startObstacles", obstacle().stream().toList())
                 .with("unchecked", unchecked)
-                .with("warnings", warnings());
+                .with("warnings", warnings())
+                .with("zooKeeper", zooKeeper.document());
     }
 
     private static Map<String, Object> document(RestartCheck.Risk risk) {

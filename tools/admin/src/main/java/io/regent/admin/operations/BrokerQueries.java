@@ -33,6 +33,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -104,21 +105,36 @@ public final class BrokerQueries {
     }
 
     Responses<Integer> minIsr() {
-        return query(Right.DESCRIBE_CONFIGS, id -> broker -> {
-            var resource = new DescribeConfigsResource()
-                    .setResourceType(ConfigResource.Type.BROKER.id())
-                    .setResourceName(Integer.toString(id))
-                    .setConfigurationKeys(List.of(MinIsrOverrides.KEY));
-            var request = new DescribeConfigsRequest.Builder(
-                    new DescribeConfigsRequestData().setResources(List.of(resource)));
-            var result = broker.send(request, DescribeConfigsResponse.class)
-                    .data()
-                    .results()
-                    .getFirst();
-            Errors.forCode(result.errorCode()).maybeThrow();
-            return Integer.valueOf(
-                    Iterables.getOnlyElement(result.configs()).value().strip());
-        });
+        return query(Right.DESCRIBE_CONFIGS, id -> broker -> Integer.valueOf(setting(broker, id, MinIsrOverrides.KEY)));
+    }
+
+    /** Returns the {@code zookeeper.connect} of the first broker that shows it. */
+    Optional<String> zooKeeperConnect() {
+        for (int id : brokers.keySet()) {
+            try (BrokerProbe probe = connect(id)) {
+                return Optional.of(setting(probe, id, Discovery.KEY));
+            } catch (IOException unreachable) {
+                // The next broker may respond.
+            } catch (ApiException | CommandFailure refused) {
+                break;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String setting(BrokerProbe broker, int id, String key) throws IOException {
+        var resource = new DescribeConfigsResource()
+                .setResourceType(ConfigResource.Type.BROKER.id())
+                .setResourceName(Integer.toString(id))
+                .setConfigurationKeys(List.of(key));
+        var request =
+                new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(List.of(resource)));
+        var result = broker.send(request, DescribeConfigsResponse.class)
+                .data()
+                .results()
+                .getFirst();
+        Errors.forCode(result.errorCode()).maybeThrow();
+        return Iterables.getOnlyElement(result.configs()).value().strip();
     }
 
     /** Starts the call on each broker, by id. It is not repeated, so a dead broker fails at once. */

@@ -30,7 +30,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
  * because an address such as localhost:2181 means something else on the command's host. Stateless.
  */
 public final class Discovery {
-    private static final String KEY = "zookeeper.connect";
+    static final String KEY = "zookeeper.connect";
 
     /** Every broker from Kafka 2.0 on has this version. */
     private static final short DESCRIBE_CONFIGS_VERSION = 2;
@@ -81,6 +81,13 @@ public final class Discovery {
     /** Whether the broker that has responded protects its znodes, and the client {@link #canReachZooKeeper}. */
     public static boolean hasReachableAcls(ClusterClient client) {
         return isOn(client, ZkSecurity.SET_ACL) && canReachZooKeeper(client);
+    }
+
+    /**
+     * Returns the {@code zookeeper.connect} of the broker that has responded, if the client {@link #canReachZooKeeper}.
+     */
+    public static Optional<String> reachableConnect(ClusterClient client) {
+        return setting(client, respondent(client), KEY).filter(connect -> canReachZooKeeper(client));
     }
 
     /** Whether the client has TLS for ZooKeeper if the broker uses it. Otherwise it would only fill ZooKeeper's log. */

@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.Reads;
+import io.regent.admin.health.ZooKeeperServers;
 import io.regent.admin.output.Output;
 import io.regent.admin.reading.Disks;
 import io.regent.broker.StartupException;
@@ -71,6 +72,9 @@ public final class OperatedCluster implements AutoCloseable {
 
     /** How long after its election a Regent controller may still look like a Kafka controller. */
     private static final Duration TAKEOVER_TIME = Duration.ofSeconds(3);
+
+    /** A server of ZooKeeper that needs longer to tell its role counts as down. */
+    private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final int NO_NODE = -1;
 
@@ -198,6 +202,12 @@ public final class OperatedCluster implements AutoCloseable {
     /** Queries of these nodes, with the command's settings. Any thread. */
     public BrokerQueries queries(List<BrokerRegistration> nodes) {
         return new BrokerQueries(settings, new TreeMap<>(Maps.uniqueIndex(nodes, BrokerRegistration::id)));
+    }
+
+    /** Asks ZooKeeper's servers for their roles. If the session's address omits some, a broker may name them. */
+    public ZooKeeperServers zooKeeperServers() {
+        return ZooKeeperServers.ask(session.settings().connect(), settings.zooKeeper(), ROLE_TIMEOUT)
+                .orThoseOf(() -> queries(members().brokers()).zooKeeperConnect(), settings.zooKeeper(), ROLE_TIMEOUT);
     }
 
     /** Which nodes the witnesses report as silent. */

@@ -243,7 +243,7 @@ public record PlanReport(
         }
     }
 
-    private static String running(PlanStatus.Running move) {
+    static String running(PlanStatus.Running move) {
         return move.partition() + ": " + move.from() + " to " + move.to() + ", "
                 + (move.leader() == PartitionState.NO_LEADER ? "no leader" : "from broker " + move.leader())
                 + copied(move.bytesDone(), move.bytesTotal())

@@ -119,7 +119,7 @@ public record PlanSummary(
                 .with("skipped", status.skipped());
     }
 
-    private static Map<String, Object> running(PlanStatus.Running move) {
+    static Map<String, Object> running(PlanStatus.Running move) {
         return Output.about(move.partition())
                 .with("from", move.from())
                 .with("to", move.to())

@@ -6,6 +6,7 @@ import io.regent.admin.controller.ControllerStatus;
 import io.regent.admin.controller.Holder;
 import io.regent.admin.controller.LastElection;
 import io.regent.admin.controller.RaceWatch;
+import io.regent.admin.health.ZooKeeperServers;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.output.Cells;
 import io.regent.admin.output.JsonText;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "controller",
         description = {
-            "Show the active controller, its election and the standby controllers, or move the" + " controller.",
+            "Show the active controller, its election, the standby controllers and the roles of ZooKeeper's servers, or move the controller.",
             "Exits with 1 if there is no controller."
         },
         subcommands = MoveCommand.class)
@@ -60,12 +61,12 @@ public final class ControllerCommand implements Callable<Integer> {
                 return 0;
             }
             ControllerStatus status = ControllerStatus.read(cluster);
-            show(status, status.holder().flatMap(holder -> lastElection(holder, cluster)));
+            show(status, status.holder().flatMap(holder -> lastElection(holder, cluster)), cluster.zooKeeperServers());
             return Output.exitCode(status.holder().isPresent());
         }
     }
 
-    private void show(ControllerStatus status, Optional<LastElection> election) {
+    private void show(ControllerStatus status, Optional<LastElection> election, ZooKeeperServers zooKeeper) {
         List<String> steps = election.map(LastElection::lines)
                 .orElse(
                         List.of(
@@ -75,8 +76,11 @@ public final class ControllerCommand implements Callable<Integer> {
                         Cells.paragraphs(Stream.of(
                                 List.of(status.headline(System.currentTimeMillis())),
                                 status.table(),
+                                zooKeeper.table(),
                                 status.holder().isPresent() ? steps : List.of())),
-                        status.document().with("lastElection", election.map(LastElection::document)));
+                        status.document()
+                                .with("lastElection", election.map(LastElection::document))
+                                .with("zooKeeper", zooKeeper.document()));
     }
 
     private Optional<LastElection> lastElection(Holder holder, OperatedCluster cluster) {

@@ -1,6 +1,7 @@
 package io.regent.cli.health;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Streams;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.common.LockoutText;
 import io.regent.admin.common.Units;
@@ -12,6 +13,7 @@ import io.regent.admin.connect.ZooKeeperProbe;
 import io.regent.admin.health.ClusterHealth;
 import io.regent.admin.health.HealthReports;
 import io.regent.admin.health.PartitionHealth;
+import io.regent.admin.health.ZooKeeperServers;
 import io.regent.admin.inventory.Registry;
 import io.regent.admin.operations.Discovery;
 import io.regent.admin.operations.OperatedCluster;
@@ -26,7 +28,7 @@ import io.regent.cli.common.CommandHelp;
 import io.regent.cli.common.Effect;
 import io.regent.common.HealthFinding;
 import io.regent.local.cluster.LocalCluster;
-import io.regent.local.cluster.NodeName;
+import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.cluster.Lockout;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,11 +60,14 @@ import picocli.CommandLine.Spec;
  * under the same condition for TLS. Without a login and without {@code --zookeeper}, it omits that if the broker shows
  * {@code zookeeper.set.acl=true} or a login of its own.
  *
- * <p>With {@code --wait} the command repeats the check, so it may be started before the brokers. Only problems and
- * under-replicated partitions delay it; replicas that a reassignment is adding do not. A check that has begun still
- * ends after the timeout, within about half a minute. Only the last check is printed, and a timeout exits with 1 even
- * if that check has found no problem. With {@code --broker-only} it waits until the one broker has metadata from a
- * controller.
+ * <p>The command asks ZooKeeper's servers for their roles, under the same condition for TLS. If it reaches none, it
+ * shows what the brokers know of them.
+ *
+ * <p>With {@code --wait} the command repeats the check, so it may be started before the brokers. Only problems,
+ * under-replicated partitions and ZooKeeper servers that are down delay it; replicas that a reassignment is adding do
+ * not. A check that has begun still ends after the timeout, within about half a minute. Only the last check is printed,
+ * and a timeout exits with 1 even if that check has found no problem. With {@code --broker-only} it waits until the one
+ * broker has metadata from a controller.
  */
 @Command(
         name = "health",
@@ -92,8 +97,6 @@ public final class HealthCommand implements Callable<Integer> {
             "zookeeper-unreachable", "ZooKeeper at {} does not respond, so no failover is possible");
 
     private static final HealthFinding.Kind LOCKOUT = new HealthFinding.Kind("znode-foreign", "{}; {}");
-    private static final HealthFinding.Kind SERVER_DOWN =
-            new HealthFinding.Kind("zookeeper-server-down", "{} is not running; the other servers are still a quorum");
 
     /**
      * The share of the timeout for the first contact, which also loads the classes for TLS and SASL. The rest is kept
@@ -115,8 +118,9 @@ public final class HealthCommand implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            description = "Repeat the check until the cluster is healthy and no partition is under-replicated."
-                    + " After --timeout, say what is missing, and exit with 1.")
+            description =
+                    "Repeat the check until the cluster is healthy, no partition is under-replicated, and all ZooKeeper servers serve."
+                            + " After --timeout, say what is missing, and exit with 1.")
     private boolean waits;
 
     @Option(
@@ -146,10 +150,18 @@ public final class HealthCommand implements Callable<Integer> {
             Optional<String> summary,
             List<HealthFinding> problems,
             List<HealthFinding> warnings,
-            Map<String, ?> details) {
+            Map<String, ?> details,
+            Optional<ZooKeeperServers> zooKeeper) {
+        Report(Optional<String> summary, List<HealthFinding> problems) {
+            this(summary, problems, List.of(), Map.of(), Optional.empty());
+        }
+
         /** Returns the findings that {@code --wait} waits out. */
         List<HealthFinding> missing() {
-            return Stream.concat(problems.stream(), warnings.stream().filter(PartitionHealth::isUnderReplication))
+            return Streams.concat(
+                            problems.stream(),
+                            warnings.stream().filter(PartitionHealth::isUnderReplication),
+                            zooKeeper.stream().flatMap(servers -> servers.missing().stream()))
                     .toList();
         }
     }
@@ -171,6 +183,10 @@ public final class HealthCommand implements Callable<Integer> {
         if (!missing.isEmpty()) {
             lines.add("Timed out after " + Units.duration(limit) + ": " + String.join("; ", missing));
         }
+        last.zooKeeper()
+                .filter(servers -> missing.isEmpty())
+                .flatMap(ZooKeeperServers::gap)
+                .ifPresent(gap -> options.warn(gap + ", so a server may be down unnoticed"));
         options.output().result(lines, document(last).with("timedOut", !missing.isEmpty()));
         return Output.exitCode(missing.isEmpty());
     }
@@ -183,7 +199,7 @@ public final class HealthCommand implements Callable<Integer> {
         CompletableFuture<ClientOptions.Target> lookup =
                 Background.start(options::target).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return Background.failureOf(lookup)
-                .map(reason -> new Report(Optional.empty(), List.of(LOOKUP_FAILED.of(reason)), List.of(), Map.of()))
+                .map(reason -> new Report(Optional.empty(), List.of(LOOKUP_FAILED.of(reason))))
                 .orElseGet(() -> check(lookup.join()));
     }
 
@@ -209,9 +225,7 @@ public final class HealthCommand implements Callable<Integer> {
         return new Report(
                 Optional.of("the broker at " + destination.addresses().getFirst() + " serves clients")
                         .filter(summary -> problems.isEmpty()),
-                problems,
-                List.of(),
-                Map.of());
+                problems);
     }
 
     private Report checkCluster(ClientOptions.Target target) {
@@ -232,6 +246,9 @@ public final class HealthCommand implements Callable<Integer> {
 
         CompletableFuture<Optional<Lockout>> lockout =
                 Background.start(() -> lockout(target)).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Optional<ZooKeeperServers>> pendingServers = Background.start(() -> zooKeeperServers(target))
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(unknown -> Optional.of(ZooKeeperServers.NONE));
         CompletableFuture<Optional<Registry>> registry = pending.thenCompose(known -> registry(known, target))
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(unknown -> Optional.empty());
@@ -260,9 +277,11 @@ public final class HealthCommand implements Callable<Integer> {
             registry.join()
                     .ifPresent(known -> warnings.addAll(unfitStandbys(known, cluster.orElseThrow(), destination)));
         }
-        if (zooKeeper.orElse(false)) {
-            addMissingServers(target.local().orElseThrow(), warnings);
-        }
+        Optional<ZooKeeperServers> servers = pendingServers.join().map(asked -> asked.withReported(warnings));
+        servers.ifPresent(known -> {
+            warnings.removeIf(DownServers::isWarning);
+            warnings.addAll(known.warnings());
+        });
         return new Report(
                 cluster.map(ClusterHealth::summary),
                 problems,
@@ -272,7 +291,33 @@ public final class HealthCommand implements Callable<Integer> {
                         .with(
                                 "partitions",
                                 cluster.map(known -> known.partitions().document()))
-                        .with("zooKeeperReachable", zooKeeper));
+                        .with("zooKeeperReachable", zooKeeper),
+                servers);
+    }
+
+    /** Asks the servers of the ZooKeeper that the user has named, or else of the brokers'. Empty without ZooKeeper. */
+    private Optional<ZooKeeperServers> zooKeeperServers(ClientOptions.Target target) {
+        if (target.local().filter(local -> local.runningZooKeepers().isEmpty()).isPresent()) {
+            return Optional.empty();
+        }
+        ZkSecurity security = target.destination().settings().zooKeeper();
+        Duration limit = shareOfTimeout(ZNODES_PERCENT);
+        return Optional.of(options.zooKeeper()
+                .or(() -> target.local().map(LocalCluster::zooKeeperConnect))
+                .map(connect -> ZooKeeperServers.ask(connect, security, limit))
+                .orElse(ZooKeeperServers.NONE)
+                .orThoseOf(() -> brokersConnect(target), security, limit));
+    }
+
+    private Optional<String> brokersConnect(ClientOptions.Target target) {
+        try {
+            options.requireRunning(target);
+            try (ClusterClient client = ClusterClient.connect(target.destination(), timeout)) {
+                return Discovery.reachableConnect(client);
+            }
+        } catch (CommandFailure unknown) {
+            return Optional.empty();
+        }
     }
 
     /** Asks the controller-only nodes that the metadata does not list whether they could serve as controller. */
@@ -355,18 +400,6 @@ public final class HealthCommand implements Callable<Integer> {
 
     private Duration shareOfTimeout(int percent) {
         return Duration.ofMillis(Math.max(1, timeout.toMillis() * percent / 100));
-    }
-
-    /** Adds a warning for each local server that is not running, which replaces that of the brokers. */
-    private static void addMissingServers(LocalCluster local, List<HealthFinding> warnings) {
-        List<NodeName> running = local.runningZooKeepers();
-        for (NodeName server : local.state().zooKeepers()) {
-            if (!running.contains(server)) {
-                String address = local.state().addressOf(server);
-                warnings.removeIf(warning -> DownServers.isAbout(warning, server.zooKeeperNumber(), address));
-                warnings.add(SERVER_DOWN.of(local.state().displayNameOf(server)));
-            }
-        }
     }
 
     /** A server that has lost its quorum does not serve, so one is enough. */

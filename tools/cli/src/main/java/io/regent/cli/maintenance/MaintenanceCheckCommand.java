@@ -16,7 +16,8 @@ import picocli.CommandLine.Mixin;
         name = "check",
         description = {
             "Name the partitions that would go offline or below min.insync.replicas if these brokers stopped.",
-            "Exits with 1 if there are any, apart from those that can never be safe, or if a broker could not start again."
+            "Exits with 1 if there are any, apart from those that can never be safe, or if a broker could not start again.",
+            "Also exits with 1 if a ZooKeeper server is down and the quorum has no other to spare, so that a script stops before it reboots a host."
         })
 @CommandHelp(effect = Effect.READS, examples = "regent maintenance check 1")
 final class MaintenanceCheckCommand implements Callable<Integer> {
@@ -30,7 +31,8 @@ final class MaintenanceCheckCommand implements Callable<Integer> {
     public Integer call() {
         access.requireOneCluster();
         try (OperatedCluster cluster = access.openZooKeeper()) {
-            StopVerdict verdict = StopVerdict.read(brokers.get(), cluster.read(), cluster);
+            StopVerdict verdict =
+                    StopVerdict.read(brokers.get(), cluster.read(), cluster).withHosts();
             access.output().result(verdict.lines(), verdict.document());
             return Output.exitCode(verdict.isSafe());
         }

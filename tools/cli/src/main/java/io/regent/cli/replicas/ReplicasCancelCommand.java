@@ -1,11 +1,17 @@
 package io.regent.cli.replicas;
 
+import com.google.common.collect.Comparators;
+import io.regent.admin.connect.ClusterClient;
 import io.regent.admin.operations.OperatedCluster;
+import io.regent.admin.operations.OtherReassignments;
 import io.regent.admin.operations.PlanReport;
 import io.regent.admin.operations.PlanWatch;
 import io.regent.admin.output.Output;
+import io.regent.admin.replicas.NamedCancellation;
 import io.regent.admin.replicas.PlanControl;
+import io.regent.admin.topics.Selection;
 import io.regent.cli.client.ClientOptions;
+import io.regent.cli.client.SelectionConverter;
 import io.regent.cli.common.CommandHelp;
 import io.regent.cli.common.DryRunOption;
 import io.regent.cli.common.Effect;
@@ -13,22 +19,36 @@ import io.regent.cli.common.UnitOptions;
 import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.metadata.PlanHead;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code regent replicas cancel}. */
 @Command(
         name = "cancel",
         description = {
             "End the plan: running moves are reverted, finished ones stay.",
-            "Returns when the controller has removed the plan's throttles. Drained brokers stay drained."
+            "Returns when the controller has removed the plan's throttles. Drained brokers stay drained.",
+            "With topics, revert only the reassignments that other tools have begun for them, and leave the plan alone."
         })
-@CommandHelp(effect = Effect.ACTS, examples = "regent replicas cancel")
+@CommandHelp(
+        effect = Effect.ACTS,
+        examples = {"regent replicas cancel", "regent replicas cancel orders:0,2"})
 final class ReplicasCancelCommand implements Callable<Integer> {
+    /** Kafka's admin client takes no timeout of weeks, and a controller responds long before this one. */
+    private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofHours(1);
+
+    @Parameters(
+            paramLabel = SelectionConverter.LABEL,
+            converter = SelectionConverter.class,
+            description = "Topics or partitions that another tool is reassigning.")
+    private List<Selection> names = List.of();
+
     @Mixin
     private DryRunOption dryRun;
 
@@ -53,6 +73,9 @@ final class ReplicasCancelCommand implements Callable<Integer> {
     public Integer call() {
         Output output = access.output();
         try (OperatedCluster cluster = access.openZooKeeper()) {
+            if (!names.isEmpty()) {
+                return cancelNamed(cluster, output);
+            }
             if (dryRun.isGiven()) {
                 PlanPreview.print(
                         cluster,
@@ -66,7 +89,9 @@ final class ReplicasCancelCommand implements Callable<Integer> {
                     head -> head.withCommand(PlanHead.Command.CANCEL)
                             .withAccepted(force ? Set.of(PlanHead.Risk.REFUSED_WRITES) : Set.of()));
             if (cancelled.isEmpty()) {
-                PlanControl.print("There is no plan to cancel.", PlanReport.read(cluster, cluster.read()), output);
+                PlanReport last = PlanReport.read(cluster, cluster.read());
+                PlanControl.print("There is no plan to cancel.", last, output);
+                OtherReassignments.read(cluster, last.stored()).lines().forEach(output::note);
                 return Output.exitCode(true);
             }
             boolean isIgnored =
@@ -81,6 +106,15 @@ final class ReplicasCancelCommand implements Callable<Integer> {
                     report,
                     output);
             return Output.exitCode(hasEnded);
+        }
+    }
+
+    private int cancelNamed(OperatedCluster cluster, Output output) {
+        try (ClusterClient client = access.connect(Comparators.min(timeout, MAX_REQUEST_TIMEOUT))) {
+            NamedCancellation found = NamedCancellation.read(names, force, cluster, client);
+            NamedCancellation result = dryRun.isGiven() ? found : found.execute(client);
+            dryRun.print(output, result.lines(dryRun.isGiven()), result.document());
+            return Output.exitCode(result.refused().isEmpty());
         }
     }
 }

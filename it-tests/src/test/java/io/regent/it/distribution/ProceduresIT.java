@@ -15,7 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -96,7 +96,7 @@ class ProceduresIT {
         finishStep("an added server");
 
         tellBrokers(1, 2, 3);
-        if (leads(host4)) {
+        if (leader().test(host4)) {
             restartServer(host4);
         }
         restartServers(three, 1, 2, 3);
@@ -193,11 +193,11 @@ class ProceduresIT {
     /** Gives these hosts a new list of servers, and restarts them in turn, the leader last. */
     private void restartServers(String file, int... ids) throws Exception {
         for (GuideHost host :
-                hosts(ids).stream().sorted(Comparator.comparing(this::leads)).toList()) {
+                hosts(ids).stream().sorted(Comparator.comparing(leader()::test)).toList()) {
             host.write(ENSEMBLE, file);
             restartServer(host);
         }
-        assertThat(hosts(1, 2, 3, 4)).filteredOn(this::leads).hasSize(1);
+        assertThat(hosts(1, 2, 3, 4)).filteredOn(leader()).hasSize(1);
         cluster.onThreeHosts(host -> assertThat(host.log(BROKER)).doesNotContainIgnoringCase("expired"));
     }
 
@@ -206,15 +206,10 @@ class ProceduresIT {
         host.awaitServing(ZOOKEEPER);
     }
 
-    private boolean leads(GuideHost host) {
-        try {
-            return Pattern.compile("(?m)^" + Pattern.quote(host.localized("host" + host.id() + ":2181")) + " +leader")
-                    .matcher(host1.run(
-                            "regent controller --zookeeper host1:2181,host2:2181,host3:2181,host4:2181/kafka"))
-                    .find();
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
+    /** Asks the servers once, and returns a test for the host that ran their leader then. */
+    private Predicate<GuideHost> leader() throws Exception {
+        String roles = host1.run("regent controller --zookeeper host1:2181,host2:2181,host3:2181,host4:2181/kafka");
+        return host -> roles.contains(host.localized("host" + host.id() + ":2181  leader"));
     }
 
     private void tellBrokers(int... ids) throws Exception {
@@ -237,7 +232,7 @@ class ProceduresIT {
      */
     private void assertThatServersOutlive(GuideHost host) throws Exception {
         host.kill(ZOOKEEPER);
-        await().atMost(ItCluster.TIMEOUT).until(() -> hosts(1, 2, 3, 4).stream().anyMatch(this::leads));
+        await().atMost(ItCluster.TIMEOUT).until(() -> hosts(1, 2, 3, 4).stream().anyMatch(leader()));
         host1.run("regent znodes shell create -s /written");
         assertThat(host1.run("! regent maintenance check 1")).contains("no server to spare");
         assertThat(host1.run("! regent health --wait --timeout 4s"))

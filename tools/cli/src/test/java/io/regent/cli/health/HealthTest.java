@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import com.google.common.base.Stopwatch;
+import io.regent.admin.connect.ClientSettings;
+import io.regent.admin.connect.Contact;
 import io.regent.admin.health.ClusterHealth;
 import io.regent.admin.health.DiskFailure;
 import io.regent.admin.health.HealthReports;
@@ -37,9 +39,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -256,6 +261,26 @@ class HealthTest {
             for (String broker : Splitter.on(',').split(regent.bootstrap())) {
                 new Clients(broker).run("health --broker-only").exitsWith(0);
             }
+        }
+    }
+
+    @Test
+    void produceNamesTheCauseOnceABrokerWithoutZooKeeperHasUsedUpItsProducerIds() throws Exception {
+        try (CommandCluster cluster = new CommandCluster(directory, 1)) {
+            Clients regent = Clients.of(cluster);
+            cluster.createTopic("orders", Map.of(), List.of(List.of(1)));
+            cluster.stopZooKeeper();
+            var request = new InitProducerIdRequest.Builder(
+                    new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(1));
+            try (Contact broker = Contact.open(regent.bootstrap(), ClientSettings.NONE, CommandCluster.TIMEOUT)) {
+                for (int id = 0; id < 1_000; id++) {
+                    var response = broker.probe().send(request, InitProducerIdResponse.class);
+                    assertThat(response.data().producerId()).isEqualTo(id);
+                }
+            }
+
+            assertThat(regent.produce("a\n", "orders --timeout 3s").exitsWith(1).err())
+                    .contains("no producer id within", "broker 1 cannot reach ZooKeeper");
         }
     }
 

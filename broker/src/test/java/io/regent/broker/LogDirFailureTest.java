@@ -18,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -73,6 +75,11 @@ class LogDirFailureTest {
                 assertThat(partitionsIn(admin, sound)).hasSize(2);
             });
             Set<Integer> lost = partitionsIn(admin, failing);
+            try (var zooKeeper = CuratorFrameworkFactory.newClient(cluster.zooKeeperConnect(), new RetryOneTime(100))) {
+                zooKeeper.start();
+                // The broker must reach the controller even so.
+                zooKeeper.delete().forPath("/log_dir_event_notification");
+            }
 
             breakDown(failing);
 

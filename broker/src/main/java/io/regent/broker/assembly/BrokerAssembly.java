@@ -113,11 +113,12 @@ public final class BrokerAssembly {
         network.bind(settings.current(), sensors);
         Member self = Member.identify(id, settings.current(), parts, cluster, network.server(), storage, sensors);
         findings.warningsFrom(() -> settings.feeds().warnings(self.name(), settings.dynamic(), config.hasBrokerRole()));
+        findings.warningsFrom(() -> settings.feeds().missingConfigs(self.metadata()));
         compareClocks(self);
         DynamicListeners listeners = network.followListeners(self, settings, storage.scheduler(), sensors, findings);
         ControllerAssembly control = ControllerAssembly.create(config, parts, self, clock, fail);
         network.followQuotas(self, settings, sensors, sensorClock);
-        Security security = network.startSecurity(self, settings, storage.scheduler(), timeOfDay);
+        Security security = network.startSecurity(self, settings, storage.scheduler(), timeOfDay, findings);
         RemoteCluster remote = control.connect(settings.store());
         ControllerChannel shutdownChannel = control.openShutdownChannel();
         Monitoring monitoring = new Monitoring(parts, self, storage, control, findings, admin.url());

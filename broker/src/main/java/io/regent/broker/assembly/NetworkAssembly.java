@@ -17,6 +17,7 @@ import io.regent.broker.security.tls.CertificateChecks;
 import io.regent.broker.security.tls.CertificateExpiry;
 import io.regent.broker.security.token.DelegationTokens;
 import io.regent.common.ExpiryClock;
+import io.regent.zk.store.SharedStore;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -100,7 +101,12 @@ record NetworkAssembly(BrokerConfig config, ShutdownStack parts, RequestServer s
      * Returns when the ACLs are loaded. The authorizer starts before the logs, so that a wrong setting shows before a
      * long recovery.
      */
-    Security startSecurity(Member self, Configuration configuration, Scheduler scheduler, ExpiryClock timeOfDay) {
+    Security startSecurity(
+            Member self,
+            Configuration configuration,
+            Scheduler scheduler,
+            ExpiryClock timeOfDay,
+            HealthFindings findings) {
         Optional<Authorizer> authorizer = Authorizers.start(
                 configuration.dynamic(),
                 Authorizers.Server.of(
@@ -108,13 +114,22 @@ record NetworkAssembly(BrokerConfig config, ShutdownStack parts, RequestServer s
                         self.id(),
                         self.registration().endpoints(),
                         config.interBrokerListenerName()),
-                () -> SharedStores.ofAcls(config.given()),
+                () -> reported(SharedStores.ofAcls(config.given()), findings),
                 scheduler);
         authorizer.ifPresent(started -> server.authorizeWith(parts.keep("authorizer", started)));
         Optional<DelegationTokens> tokens = DelegationTokens.start(
-                config, () -> SharedStores.ofTokens(config), credentials.tokenCache, scheduler, timeOfDay);
+                config,
+                () -> reported(SharedStores.ofTokens(config), findings),
+                credentials.tokenCache,
+                scheduler,
+                timeOfDay);
         tokens.ifPresent(started -> parts.push("delegation tokens", started));
         return new Security(authorizer, tokens);
+    }
+
+    private static <K, V> SharedStore<K, V> reported(SharedStore<K, V> store, HealthFindings findings) {
+        findings.problemsFrom(store::problems);
+        return store;
     }
 
     void checkAdvertisedAddresses(Member self, BrokerConfig current) {

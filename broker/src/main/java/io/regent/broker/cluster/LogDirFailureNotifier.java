@@ -1,8 +1,10 @@
 package io.regent.broker.cluster;
 
 import io.regent.metadata.znode.LogDirEventZnode;
+import io.regent.zk.client.Calls;
 import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkSession;
+import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,14 +31,18 @@ public final class LogDirFailureNotifier {
         this.brokerId = brokerId;
     }
 
-    /** Creates the notification. If the reply is lost, there may be two, which does no harm. */
+    /**
+     * Creates the notification, and its parent if somebody has removed that. If the reply is lost, there may be two,
+     * which does no harm.
+     */
     public void announce() {
         var _ = RetriedCall.call(
                         session,
-                        handle -> handle.create(
-                                LogDirEventZnode.SEQUENCE_PATH,
-                                LogDirEventZnode.encode(brokerId),
-                                CreateMode.PERSISTENT_SEQUENTIAL))
+                        handle -> Calls.createMissing(handle, List.of(LogDirEventZnode.PARENT))
+                                .thenCompose(_ -> handle.create(
+                                        LogDirEventZnode.SEQUENCE_PATH,
+                                        LogDirEventZnode.encode(brokerId),
+                                        CreateMode.PERSISTENT_SEQUENTIAL)))
                 .whenComplete((path, failure) -> {
                     if (failure == null) {
                         LOG.info("Notified the controller of a log directory event in {}", path);

@@ -112,12 +112,12 @@ public final class VersionedConfigReader {
     }
 
     /**
-     * The znodes that show when a missing configuration was removed: the topic's znode, or else all parents, nearest
-     * first.
+     * The znodes that show when a missing configuration was removed: the topic's znode, if it is a topic's, and the
+     * parents, nearest first.
      */
     private static List<String> evidence(EntityType type, String name) {
         if (type == EntityType.TOPICS) {
-            return List.of(TopicZnode.path(name));
+            return List.of(TopicZnode.path(name), type.parent());
         }
         List<String> above = new ArrayList<>();
         String path = ConfigZnode.path(type, name);
@@ -133,12 +133,33 @@ public final class VersionedConfigReader {
                 .filter(evidence::containsKey)
                 .findFirst()
                 .map(evidence::get);
-        if (type == EntityType.TOPICS && nearest.isPresent()) {
+        if (type == EntityType.TOPICS) {
+            Optional<Znode> topic = Optional.ofNullable(evidence.get(TopicZnode.path(name)));
+            Optional<Znode> parent = Optional.ofNullable(evidence.get(type.parent()));
             // Some tools create topics without a configuration.
-            return new VersionedConfig(Map.of(), true, nearest.get().czxid());
+            boolean needsNone =
+                    topic.filter(found -> !hasLostConfig(name, found, parent)).isPresent();
+            return new VersionedConfig(
+                    Map.of(), needsNone, topic.map(Znode::czxid).orElse(0L));
         }
         return new VersionedConfig(
                 Map.of(), false, nearest.map(Znode::changedAt).orElse(0L));
+    }
+
+    /**
+     * Whether a topic's configuration has been removed, with all others or alone. Whoever creates a topic together with
+     * its id, as Kafka and Regent do, writes its configuration first. A rewritten topic may have got its id later.
+     */
+    private static boolean hasLostConfig(String name, Znode topic, Optional<Znode> parent) {
+        if (parent.filter(found -> found.czxid() <= topic.czxid()).isEmpty()) {
+            return true;
+        }
+        try {
+            return topic.version() == 0
+                    && TopicZnode.decode(name, topic.data()).id().isPresent();
+        } catch (BadZnodeException reportedByController) {
+            return false;
+        }
     }
 
     private Optional<VersionedConfig> decode(Znode znode) {

@@ -26,6 +26,9 @@ public final class PartitionRegistry {
     private final ConcurrentHashMap<TopicPartition, Partition> online = new ConcurrentHashMap<>();
     private final Set<TopicPartition> offline = ConcurrentHashMap.newKeySet();
 
+    /** The replicas whose latest LeaderAndIsr had older epochs than they have. */
+    private final Set<TopicPartition> sentOldState = ConcurrentHashMap.newKeySet();
+
     public PartitionRegistry(PartitionContext context) {
         this.context = context;
     }
@@ -58,6 +61,15 @@ public final class PartitionRegistry {
         return offline.contains(partition);
     }
 
+    /** Notes whether the latest LeaderAndIsr for this replica had older epochs than the replica has. */
+    public void noteState(TopicPartition partition, boolean isOld) {
+        var _ = isOld ? sentOldState.add(partition) : sentOldState.remove(partition);
+    }
+
+    boolean hasRefusedOldState(TopicPartition partition) {
+        return sentOldState.contains(partition);
+    }
+
     public Rejoin.Progress progress(TopicPartition partition) {
         if (context.logs().tiered().contains(partition)) {
             return Rejoin.Progress.TIERED;
@@ -86,6 +98,7 @@ public final class PartitionRegistry {
 
     public Optional<Partition> remove(TopicPartition partition) {
         context.metrics().remove(partition);
+        sentOldState.remove(partition);
         return Optional.ofNullable(online.remove(partition));
     }
 

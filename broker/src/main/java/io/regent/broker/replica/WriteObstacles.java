@@ -47,6 +47,11 @@ public record WriteObstacles(
             "broker {} cannot use a log with topic id {}, because the cluster has the id {}; unless the topic was"
                     + " created anew, write the log's id to the topic's znode");
 
+    private static final HealthFinding.Kind OUTDATED = new HealthFinding.Kind(
+            "state-outdated",
+            "broker {} ignores the leader and ISR in ZooKeeper, because it knows later ones, up to leader epoch {};"
+                    + " somebody has removed or rewritten a partition's state, so write it with a higher leader_epoch");
+
     /** A wrong restore can change the ids of all topics, so a report names only this many. */
     private static final int MAX_OTHER_IDS = 10;
 
@@ -93,7 +98,7 @@ public record WriteObstacles(
         }
         return Stream.concat(
                         topics.entrySet().stream().map(found -> finding(found.getKey(), found.getValue())),
-                        Streams.concat(violations(), tiered(), otherIds()))
+                        Streams.concat(violations(), tiered(), otherIds(), outdatedStates()))
                 .toList();
     }
 
@@ -137,6 +142,30 @@ public record WriteObstacles(
                         .map(ofLog -> OTHER_ID.of(brokerId, ofLog, topic.id()).withTopics(List.of(topic.name()))))
                 .distinct()
                 .limit(MAX_OTHER_IDS);
+    }
+
+    /**
+     * Reports replicas that have refused a state as too old, and are still ahead of the metadata. Either alone is usual
+     * for a moment.
+     */
+    private Stream<HealthFinding> outdatedStates() {
+        List<Partition> ahead = partitions.online().stream()
+                .filter(partition -> partitions.hasRefusedOldState(partition.topicPartition()))
+                .filter(partition -> metadata.current()
+                        .partition(partition.topicPartition())
+                        .filter(announced -> announced.leaderEpoch() < partition.leaderEpoch()
+                                || (announced.leaderEpoch() == partition.leaderEpoch()
+                                        && announced.partitionEpoch() < partition.partitionEpoch()))
+                        .isPresent())
+                .toList();
+        return ahead.stream()
+                .map(Partition::leaderEpoch)
+                .max(Integer::compare)
+                .map(epoch -> OUTDATED.of(brokerId, epoch)
+                        .withTopics(ahead.stream()
+                                .map(each -> each.topicPartition().topic())
+                                .toList()))
+                .stream();
     }
 
     private Optional<Obstacle> of(TopicPartition id, PartitionMetadata announced) {

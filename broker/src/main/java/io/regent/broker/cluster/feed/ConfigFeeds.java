@@ -51,6 +51,11 @@ public final class ConfigFeeds {
     private static final HealthFinding.Kind UNAPPLIED =
             new HealthFinding.Kind("setting-unapplied", "{} cannot apply {}; until that is corrected or deleted, {}");
 
+    private static final HealthFinding.Kind MISSING = new HealthFinding.Kind(
+            "znode-missing",
+            "znode /config/topics/TOPIC is missing, so brokers that have restarted suspend retention and compaction;"
+                    + " set all of the topic's settings again with \"regent topic alter\"");
+
     private final ClusterConnection cluster;
     private final InitialState initial;
     private final VersionedConfigReader reads;
@@ -103,6 +108,15 @@ public final class ConfigFeeds {
                         .withTopics(topics.get(setting)))
                 .distinct()
                 .toList();
+    }
+
+    /** Names the existing topics whose configuration somebody has removed. It never blocks. */
+    public List<HealthFinding> missingConfigs(MetadataCache metadata) {
+        List<String> topics = topicFeed.stream()
+                .flatMap(feed -> feed.cache().absent().stream())
+                .filter(metadata.current()::contains)
+                .toList();
+        return topics.isEmpty() ? List.of() : List.of(MISSING.of().withTopics(topics));
     }
 
     /** Replaces this broker's stored passwords that are encrypted with {@code password.encoder.old.secret}. Blocks. */

@@ -52,6 +52,9 @@ final class EntityConfigCache {
     /** The topics or brokers whose znodes cannot be parsed. They stay due, since a repair may send no notification. */
     private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
 
+    /** The topics that had no configuration at their last read. They stay due. */
+    private final Set<String> absent = ConcurrentHashMap.newKeySet();
+
     private volatile boolean allDue;
     /** The last warning about a failed read or missing znodes, so that it is not logged again with each retry. */
     private volatile String lastWarning = "";
@@ -164,6 +167,8 @@ final class EntityConfigCache {
             // Entities that are not needed any more are not read again.
             listener.names().ifPresent(missing::retainAll);
             due.addAll(missing);
+            names.forEach(absent::remove);
+            absent.addAll(missing);
             warnOfMissing(missing);
         });
     }
@@ -172,6 +177,10 @@ final class EntityConfigCache {
         if (unreadable.add(name)) {
             listener.unreadable(name, lastKnown(name));
         }
+    }
+
+    Set<String> absent() {
+        return Set.copyOf(absent);
     }
 
     boolean isUnreadable(String name) {

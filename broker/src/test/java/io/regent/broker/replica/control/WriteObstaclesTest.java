@@ -178,7 +178,19 @@ class WriteObstaclesTest {
         broker.leaderAndIsr(TestBroker.state(1, 5, 50, List.of(1, 2, 3)));
         announce(1, 1, 2, 3);
 
-        assertThat(obstacles()).singleElement().asString().contains("does not have that role");
+        assertThat(obstacles())
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("does not have that role"),
+                        second -> assertThat(second).contains("up to leader epoch 6", "(topic orders)"));
+    }
+
+    @Test
+    void aLateRequestIsNoObstacleIfTheMetadataIsCurrent() {
+        lead(1, 2, 3);
+
+        broker.leaderAndIsr(TestBroker.state(2, 4, 40, List.of(1, 2, 3)));
+
+        assertThat(obstacles()).isEmpty();
     }
 
     @Test

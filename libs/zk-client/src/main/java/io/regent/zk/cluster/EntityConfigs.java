@@ -3,6 +3,7 @@ package io.regent.zk.cluster;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
+import io.regent.metadata.znode.PersistentZnodes;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.metadata.znode.ZnodeSize;
 import io.regent.zk.client.Calls;
@@ -97,7 +98,7 @@ public final class EntityConfigs {
         return RetriedCall.call(
                 session,
                 wanted.path(),
-                handle -> new NotifiedWrite(session, handle, wanted.path(), notification)
+                handle -> new NotifiedWrite(session, handle, wanted.path(), notification, PersistentZnodes.PATHS)
                         .run(() -> attempt(handle, wanted)));
     }
 

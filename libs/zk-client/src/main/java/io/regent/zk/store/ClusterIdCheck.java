@@ -24,7 +24,7 @@ public final class ClusterIdCheck {
     }
 
     /** Returns the id of the cluster that ZooKeeper holds; empty if its znode is missing or cannot be parsed. */
-    static CompletableFuture<Optional<String>> read(ZkHandle handle) {
+    public static CompletableFuture<Optional<String>> read(ZkHandle handle) {
         return handle.read(ClusterIdZnode.PATH).thenApply(found -> found.flatMap(ClusterIdCheck::decode));
     }
 

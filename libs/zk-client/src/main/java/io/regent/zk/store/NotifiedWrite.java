@@ -1,5 +1,6 @@
 package io.regent.zk.store;
 
+import io.regent.zk.client.Calls;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
@@ -19,8 +20,10 @@ import org.apache.zookeeper.Op;
  * session's thread uses it.
  *
  * @param path the value's znode, for messages
+ * @param parents the znodes that the write may need. They are created again if somebody has removed them
  */
-public record NotifiedWrite(ZkSession session, ZkHandle handle, String path, ZnodeLayout.Notification notification) {
+public record NotifiedWrite(
+        ZkSession session, ZkHandle handle, String path, ZnodeLayout.Notification notification, List<String> parents) {
     /**
      * How often a change is repeated after a conflict. More conflicts mean that something writes the value in a loop.
      */
@@ -69,7 +72,8 @@ public record NotifiedWrite(ZkSession session, ZkHandle handle, String path, Zno
         ops.add(ZnodeAcls.create(notification.sequencePath(), notification.data(), CreateMode.PERSISTENT_SEQUENTIAL));
         return handle.multi(ops).thenApply(results -> true).exceptionallyCompose(thrown -> switch (ZkFailure.of(thrown)
                 .code()) {
-            case BADVERSION, NODEEXISTS, NONODE -> CompletableFuture.completedFuture(false);
+            case BADVERSION, NODEEXISTS -> CompletableFuture.completedFuture(false);
+            case NONODE -> Calls.createMissing(handle, parents).thenApply(_ -> false);
             case NOTEMPTY ->
                 alternatives.size() > 1
                         ? commit(alternatives.subList(1, alternatives.size()))

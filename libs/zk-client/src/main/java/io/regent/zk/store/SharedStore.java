@@ -2,11 +2,13 @@ package io.regent.zk.store;
 
 import com.google.common.base.Throwables;
 import io.regent.common.EssentialThreads;
+import io.regent.common.HealthFinding;
 import io.regent.zk.client.RetriedCall;
 import io.regent.zk.client.ZkFailure;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.ZkUnreachableException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +41,11 @@ public final class SharedStore<K, V> implements AutoCloseable {
     /** How often failed reads are repeated and old notifications are removed. */
     private static final long HOUSEKEEPING_MS = 1_000;
 
+    private static final HealthFinding.Kind MISSING = new HealthFinding.Kind(
+            "znode-missing",
+            "znode {} is missing, so the last known {} stay in force and cannot be changed; write it back, or restart"
+                    + " a broker, which creates it empty");
+
     /** Keeps the copy. It is called on the session's thread. */
     public interface Listener<K, V> {
         /**
@@ -68,6 +75,8 @@ public final class SharedStore<K, V> implements AutoCloseable {
     private CompletableFuture<?> lastTask = CompletableFuture.completedFuture(null);
 
     private boolean isFailing;
+
+    private volatile List<HealthFinding> problems = List.of();
 
     /**
      * @param contents what the store holds, in the plural, for messages
@@ -168,8 +177,16 @@ public final class SharedStore<K, V> implements AutoCloseable {
                         Errors.maybeUnwrapException(thrown).toString());
             }
             isFailing = thrown != null;
+            problems = Errors.maybeUnwrapException(thrown) instanceof ZkFailure failure && failure.is(Code.NONODE)
+                    ? List.of(MISSING.of(failure.path(), contents))
+                    : List.of();
             return null;
         });
+    }
+
+    /** Returns a finding while the store is not followed because one of its parent znodes is missing. */
+    public List<HealthFinding> problems() {
+        return problems;
     }
 
     /** Ends the session, and fails the updates that have not ended. */

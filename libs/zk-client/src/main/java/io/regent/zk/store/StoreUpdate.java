@@ -86,7 +86,12 @@ final class StoreUpdate<K, V> {
 
     /** The future never fails, so the attempt waits for all of its writes. */
     private CompletableFuture<Void> change(ZkHandle handle, K key, Map<K, Optional<V>> settled) {
-        return new NotifiedWrite(session, handle, layout.path(key), layout.notification(key))
+        return new NotifiedWrite(
+                        session,
+                        handle,
+                        layout.path(key),
+                        layout.notification(key),
+                        List.copyOf(layout.parents().keySet()))
                 .run(() -> mirror.read(handle, key).thenApply(found -> decide(key, found)))
                 .handle((value, thrown) -> {
                     Throwable cause = Errors.maybeUnwrapException(thrown);

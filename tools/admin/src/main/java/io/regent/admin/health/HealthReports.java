@@ -40,7 +40,8 @@ public record HealthReports(List<CompletableFuture<HealthReport>> pending) {
             "invariant-violated",
             "replica-tiered",
             "topic-id-differs",
-            "log-missing");
+            "log-missing",
+            "state-outdated");
 
     public static HealthReports request(Collection<String> addresses, ClientSettings settings, Duration timeout) {
         return new HealthReports(addresses.stream()

@@ -5,6 +5,7 @@ import io.regent.metadata.RegistrationTag;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ProcessLocksField;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.zk.client.Calls;
 import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.Znode;
 import io.regent.zk.client.ZnodeAcls;
@@ -105,6 +106,11 @@ final class RegistrationZnodes {
      */
     CompletableFuture<?> createParentOfTags(ZkHandle handle) {
         return RegistrationTags.createParent(handle).thenAccept(exists -> usesTags = exists);
+    }
+
+    /** Creates the parent of the registrations, if somebody has removed it. */
+    CompletableFuture<?> createParent(ZkHandle handle) {
+        return Calls.createMissing(handle, List.of(parent));
     }
 
     CompletableFuture<?> rewrite(ZkHandle handle, BrokerRegistration node, int version) {

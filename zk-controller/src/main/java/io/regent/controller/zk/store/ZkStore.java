@@ -28,6 +28,7 @@ import io.regent.metadata.znode.BadZnodeException;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.ControllerEpochZnode;
 import io.regent.metadata.znode.ControllerZnode;
+import io.regent.metadata.znode.PersistentZnodes;
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.zk.client.Calls;
@@ -91,6 +92,9 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
     private final Map<Long, List<Write>> committing = new HashMap<>();
 
     private long lastWriteMs;
+
+    /** Whether a commit has collided since the last load, possibly because somebody has removed a parent znode. */
+    private boolean mayLackParents;
 
     /** What earlier terms have stored; empty until it is read for this term. */
     private Optional<StoredHistory> history = Optional.empty();
@@ -472,6 +476,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         if (event instanceof StoreEvent.Committed(Term term, long ticket) && isActive(term)) {
             committing.remove(ticket).forEach(this::noteIfNewTopic);
         }
+        mayLackParents |= event instanceof StoreEvent.CommitCollided;
         report(event);
         resumeWatchesWhenIdle();
     }
@@ -526,7 +531,7 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
                 history = Optional.empty();
                 report(new StoreEvent.Elected(term));
                 committer.open();
-                loadHistory(handle, term);
+                createParents(handle, () -> loadHistory(handle, term));
                 topicCache.takeOver();
             });
         }
@@ -574,6 +579,19 @@ public final class ZkStore implements CoordinationStore, ZkSession.Listener {
         public void readFailed(String reason) {
             report(new StoreEvent.ElectionFailed("the cluster could not be loaded: " + reason));
         }
+    }
+
+    /** Creates missing parents after a collision, or every term would end at the same commit. */
+    private void createParents(ZkHandle handle, Runnable next) {
+        if (!mayLackParents) {
+            next.run();
+            return;
+        }
+        mayLackParents = false;
+        Calls.then(Calls.createMissing(handle, PersistentZnodes.PATHS), _ -> next.run(), failure -> {
+            LOG.warn("Cannot create the missing ones of {}: {}", PersistentZnodes.PATHS, failure.getMessage());
+            next.run();
+        });
     }
 
     private void loadHistory(ZkHandle handle, Term term) {

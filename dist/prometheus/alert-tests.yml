@@ -343,7 +343,7 @@ tests:
         eval_time: 21m
         exp_alerts:
           - exp_labels: {job: kafka, broker: "3", severity: critical}
-            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentbrokerawaited", summary: "Partitions have no leader until broker 3 is back, because another broker has lost its storage and may lack records. Bring it back, or end the wait with regent replicas elect --lost-storage, which may lose records."}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentbrokerawaited", summary: "Partitions have no leader until broker 3 is back, because another broker has lost its storage and may lack records. Bring it back, or end the wait with regent replicas elect --lost-storage, which may lose records. If it will never return, run regent abandon."}
 
   # An unreadable znode has an alert of its own.
   - interval: 1m

@@ -12,7 +12,11 @@ public record Endpoint(String listener, String securityProtocol, String host, in
 
     /** The form of a registration's {@code endpoints}: {@code LISTENER://host:port}, IPv6 in brackets. */
     public String connectionString() {
-        String printedHost = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
-        return listener + "://" + printedHost + ":" + port;
+        return listener + "://" + address();
+    }
+
+    /** Returns {@code host:port}, IPv6 in brackets. */
+    public String address() {
+        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 }

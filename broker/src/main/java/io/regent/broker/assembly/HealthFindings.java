@@ -1,6 +1,7 @@
 package io.regent.broker.assembly;
 
 import io.regent.broker.api.report.HealthReport;
+import io.regent.broker.health.MissingBrokers;
 import io.regent.broker.health.StorageWaits;
 import io.regent.common.HealthFinding;
 import io.regent.metadata.ClusterImage;
@@ -27,7 +28,7 @@ final class HealthFindings {
         replicas = source;
     }
 
-    /** Sets the source of the {@link StorageWaits}. */
+    /** Sets the source of the {@link StorageWaits} and the {@link MissingBrokers}. */
     void waitsFrom(Supplier<ClusterImage> source) {
         controllerImage = source;
     }
@@ -45,9 +46,11 @@ final class HealthFindings {
     /** The report of a stalled disk replaces that on the replicas. */
     HealthReport report(int nodeId, boolean isStalled) {
         HealthReport report = isStalled ? HealthReport.ofStall(nodeId) : replicas.get();
-        StorageWaits waits = StorageWaits.in(controllerImage.get());
+        ClusterImage image = controllerImage.get();
+        StorageWaits waits = StorageWaits.in(image);
         return report.withWaiting(waits.partitions())
                 .with(waits.problems(), List.of())
+                .with(MissingBrokers.problems(image), MissingBrokers.warnings(image))
                 .with(ask(problems), ask(warnings));
     }
 

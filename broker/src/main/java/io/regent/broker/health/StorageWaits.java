@@ -2,8 +2,10 @@ package io.regent.broker.health;
 
 import com.google.common.base.Joiner;
 import io.regent.common.HealthFinding;
+import io.regent.metadata.Abandonment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +26,7 @@ public record StorageWaits(Set<TopicPartition> partitions, List<HealthFinding> p
             "broker-awaited",
             "broker {} is awaited by {} without a leader, because {} restarted after a power cut or with a new disk,"
                     + " and may lack acknowledged records; bring broker {} back, or end the wait with"
-                    + " \"regent replicas elect --lost-storage\", which may lose records");
+                    + " \"regent replicas elect --lost-storage\", which may lose records; {}");
 
     public static StorageWaits in(ClusterImage image) {
         Set<TopicPartition> partitions = new HashSet<>();
@@ -58,7 +60,8 @@ public record StorageWaits(Set<TopicPartition> partitions, List<HealthFinding> p
                                 : String.format(Locale.ROOT, "%,d partitions", partitions.size()),
                         (lost.size() == 1 ? "broker " : "brokers ")
                                 + Joiner.on(", ").join(lost),
-                        awaited)
+                        awaited,
+                        Abandonment.advice(Replicas.of(awaited)))
                 .withTopics(partitions.stream().map(PartitionId::topic).toList());
     }
 

@@ -25,6 +25,7 @@ final class HelpOverview {
             new Task("See health, versions and who connects", "health", "brokers", "clients"),
             new Task("See or move the controller, see failovers", "controller", "incidents"),
             new Task("Restart brokers, move replicas and leaders", "maintenance", "replicas", "disks"),
+            new Task("Give up a broker that is lost for good", "abandon"),
             new Task("Change settings of brokers, and protocols", "config", "feature"),
             new Task("Manage logins, permissions and limits", "user", "acl", "quota"),
             new Task("Inspect log files and ZooKeeper", "dump", "znodes"),

@@ -17,6 +17,7 @@ import io.regent.cli.health.HealthCommand;
 import io.regent.cli.incidents.IncidentsCommand;
 import io.regent.cli.inventory.BrokersCommand;
 import io.regent.cli.inventory.ClientsCommand;
+import io.regent.cli.maintenance.AbandonCommand;
 import io.regent.cli.maintenance.MaintenanceCommand;
 import io.regent.cli.migrate.MigrateCommand;
 import io.regent.cli.quota.QuotaCommand;
@@ -67,6 +68,7 @@ final class RegentCommand implements Callable<Integer>, ClusterVariables.Source 
             ReplicasCommand.class,
             DisksCommand.class,
             MaintenanceCommand.class,
+            AbandonCommand.class,
             IncidentsCommand.class,
             DumpCommand.class,
             ZnodesCommand.class,

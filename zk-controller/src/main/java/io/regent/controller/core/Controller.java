@@ -114,7 +114,7 @@ public final class Controller {
             case Event.SettingsReceived responded -> queryResponses.settings(now, responded);
             case Event.ComparisonsTimedOut timedOut -> queryResponses.timedOut(now, timedOut);
             case Event.RebalanceDue due -> elections.rebalance(now);
-            case Event.MarksObserved observed -> maintenance.observed(now, observed);
+            case Event.MarksObserved observed -> brokerChanges.marked(now, observed);
             case Event.HandoverDue due -> maintenance.handOver(now);
             case Event.HandoverStepDue due -> handovers.step(now, due);
             case Event.ProposalsAnswered answered -> handovers.answered(now, answered);

@@ -62,7 +62,8 @@ final class ScenarioPlan {
             case "marks" ->
                 new Event.MarksObserved(BrokerMarks.NONE
                         .withMaintenance(ids(words, "maintenance"), 0)
-                        .withDrained(ids(words, "drained")));
+                        .withDrained(ids(words, "drained"))
+                        .withAbandoned(ids(words, "abandoned"), image.knownBrokers()));
             case "handover" -> new Event.HandoverDue();
             default -> throw new IllegalArgumentException("no such event: " + words);
         };

@@ -14,6 +14,7 @@ import io.regent.metadata.Endpoint;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.znode.BrokerZnode;
 import io.regent.metadata.znode.RegentNodeZnodes;
+import io.regent.zk.client.ZkHandle;
 import io.regent.zk.client.ZkSession;
 import io.regent.zk.client.ZooKeeperSession;
 import io.regent.zk.cluster.ClusterZnodes;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +93,11 @@ public final class NodeRegistration implements AutoCloseable {
         if (config.controllerPreferred()) {
             StartupCalls.await(preferred.register(node));
         }
+    }
+
+    /** As {@link BrokerRegistrar#guardReturn}. */
+    public void guardReturn(Function<ZkHandle, CompletableFuture<Boolean>> guard) {
+        registrar.guardReturn(guard);
     }
 
     /** As {@link BrokerRegistrar#advertise}. Any thread. */

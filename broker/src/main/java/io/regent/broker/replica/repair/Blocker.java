@@ -3,6 +3,8 @@ package io.regent.broker.replica.repair;
 import io.regent.broker.config.DynamicKeys;
 import io.regent.broker.log.repair.UnrepairableException;
 import io.regent.common.HealthFinding;
+import io.regent.metadata.Abandonment;
+import io.regent.metadata.Replicas;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,8 @@ enum Blocker {
                         + ", and keep the old directory, which may have the last copy of other records";
             case AWAITED ->
                 "it waits for the brokers " + brokers
-                        + ", which may have the records; if they never supply them, discard the records with: "
+                        + ", which may have the records; " + Abandonment.advice(Replicas.of(brokers))
+                        + "; if they never supply them, discard the records with: "
                         + discard;
             case PARTIAL ->
                 "the brokers " + brokers + " have only some of the records, perhaps their last copy; save the"

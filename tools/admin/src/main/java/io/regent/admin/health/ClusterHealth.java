@@ -13,11 +13,14 @@ import io.regent.admin.output.Document;
 import io.regent.admin.output.Output;
 import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.cluster.registration.SharedAddresses;
+import io.regent.broker.health.MissingBrokers;
 import io.regent.broker.health.UnreplicatedTopics;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.metadata.PartitionMetadata;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.common.HealthFinding;
+import io.regent.metadata.Abandonment;
+import io.regent.metadata.Replicas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,7 +201,8 @@ public record ClusterHealth(
                     .flatMap(id -> absences.apply(id).stream()
                             .map(text -> (down.size() == 1 ? "; it " : "; broker " + id + " ") + text))
                     .collect(Collectors.joining());
-            problems.add(DOWN.of(Output.brokers(down), down.size() == 1 ? " is" : " are", details));
+            problems.add(
+                    DOWN.of(Output.brokers(down), down.size() == 1 ? " is" : " are", details + remedies(absences)));
         }
         unreachable.forEach((id, reason) -> problems.add(UNREACHABLE.of(id, reason)));
         disks.stream().filter(DiskFailure::isProblem).forEach(disk -> problems.add(disk.finding()));
@@ -208,6 +212,19 @@ public record ClusterHealth(
         problems.addAll(problems.isEmpty() ? reports.ofPartitions() : reports.independentObstacles());
         problems.addAll(reports.problems());
         return problems;
+    }
+
+    /** Says how to end the wait for those brokers that are down without a known reason. */
+    private String remedies(IntFunction<Optional<String>> absences) {
+        Replicas missing = Replicas.of(down)
+                .filter(id -> absences.apply(id).isEmpty() && !MissingBrokers.isAbandoned(id, reports.problems()));
+        if (missing.isEmpty()) {
+            return "";
+        }
+        String election = partitions.leaderless().isEmpty()
+                ? ""
+                : "; \"regent replicas elect --unclean\" lets an out-of-sync replica lead, and loses records";
+        return election + "; " + Abandonment.advice(missing);
     }
 
     public String summary() {

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One node of a cluster. An empty value is not known, except that a node with an address may have no rack. Immutable.
+ * One node of a cluster. An empty value is not known, except that a node that is not down may have no rack. Immutable.
  *
  * @param reason why the node has not told about itself, if it was asked
- * @param marks "maintenance" and "drained", as far as they apply
+ * @param marks "maintenance", "drained" and "abandoned", as far as they apply
  */
 record NodeEntry(
         int id,

@@ -60,7 +60,13 @@ public final class NodeList {
         return new String[] {
             Integer.toString(node.id()),
             node.address().orElse(Cells.UNKNOWN),
-            node.rack().orElse(node.address().isPresent() ? Cells.NONE : Cells.UNKNOWN),
+            node.rack()
+                    .orElse(
+                            node.address().isPresent()
+                                            && (node.state() != NodeEntry.State.DOWN
+                                                    || node.reason().isPresent())
+                                    ? Cells.NONE
+                                    : Cells.UNKNOWN),
             controller.equals(Optional.of(node.id()))
                     ? role.map(known -> known + ", ").orElse("") + "active controller"
                     : role.orElse(Cells.UNKNOWN),

@@ -34,8 +34,8 @@ import org.apache.kafka.common.requests.MetadataResponse;
  * Combines the metadata, the registrations in ZooKeeper and each node's own report into a {@link NodeList}.
  *
  * <p>A broker that is down is listed while it has replicas that the user may describe, is in maintenance, or belongs to
- * the local cluster. Its address and version are stored nowhere once its registration has ended. A controller-only node
- * that is down is listed only until its registration ends.
+ * the local cluster. Its address is then that of its first listener, as the controller has last recorded it. A
+ * controller-only node that is down is listed only until its registration ends.
  */
 public final class NodeSurvey {
     private final MetadataResponse metadata;
@@ -132,7 +132,10 @@ public final class NodeSurvey {
         Optional<Software> software = report.map(NodeReport::software).or(() -> member.map(Member::software));
         return new NodeEntry(
                 id,
-                live.or(() -> member.flatMap(Member::listener)).map(Contact::addressOf),
+                live.or(() -> member.flatMap(Member::listener))
+                        .map(Contact::addressOf)
+                        .or(() -> registry.filter(read -> member.isEmpty())
+                                .flatMap(read -> read.known().address(id))),
                 member.map(Member::rack).orElseGet(() -> live.map(Node::rack)),
                 member.map(known -> known.isControllerOnly() ? Role.CONTROLLER_ONLY : Role.BROKER)
                         .or(() -> roleByMetadata(id, software)),
@@ -142,7 +145,7 @@ public final class NodeSurvey {
                                 || member.filter(Member::isControllerOnly).isPresent(),
                         report),
                 failure,
-                registry.map(known -> marksOf(id, known.marks())),
+                registry.map(known -> marksOf(id, known)),
                 leaders.count(id),
                 replicas.count(id));
     }
@@ -165,13 +168,17 @@ public final class NodeSurvey {
         return isLive ? State.UP : State.INACTIVE;
     }
 
-    private static List<String> marksOf(int id, BrokerMarks marks) {
+    private static List<String> marksOf(int id, Registry registry) {
+        BrokerMarks marks = registry.marks();
         List<String> words = new ArrayList<>();
         if (marks.isInMaintenance(id)) {
             words.add("maintenance");
         }
         if (marks.isDrained(id)) {
             words.add("drained");
+        }
+        if (marks.isAbandoned(id, registry.known()) && !registry.nodes().containsKey(id)) {
+            words.add("abandoned");
         }
         return words;
     }

@@ -3,9 +3,11 @@ package io.regent.admin.inventory;
 import io.regent.admin.operations.BrokerQueries;
 import io.regent.admin.operations.OperatedCluster;
 import io.regent.admin.reading.Software;
+import io.regent.controller.zk.shared.OperationZnodes;
 import io.regent.controller.zk.store.ClusterReader;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.BrokerRegistration;
+import io.regent.metadata.KnownBrokers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +19,9 @@ import org.apache.kafka.common.Node;
  * What ZooKeeper knows about the nodes beyond the brokers' metadata. Immutable.
  *
  * @param nodes the registered brokers and controller-only nodes, by id
+ * @param known the controller's record, which has the last address of a broker that is down
  */
-public record Registry(Map<Integer, Member> nodes, BrokerMarks marks) {
+public record Registry(Map<Integer, Member> nodes, BrokerMarks marks, KnownBrokers known) {
     static final String STILL_REGISTERED =
             "is still registered in ZooKeeper but does not respond, so it may be hung, be cut off, or have just died";
 
@@ -45,7 +48,8 @@ public record Registry(Map<Integer, Member> nodes, BrokerMarks marks) {
                             isControllerOnly,
                             isControllerOnly || node.tag().isPresent()));
         }
-        return new Registry(nodes, cluster.read().marks());
+        OperationZnodes.Stored stored = cluster.read();
+        return new Registry(nodes, stored.marks(), stored.known());
     }
 
     /** Says what is known of a broker that the metadata lacks, as a sentence without its subject. */

@@ -91,6 +91,10 @@ public final class BrokerQueries {
     }
 
     ClusterSpace space() {
+        return new ClusterSpace(reports());
+    }
+
+    Responses<HealthReport> reports() {
         var pending = Maps.toMap(
                 brokers.keySet(),
                 id -> Background.start(() ->
@@ -101,7 +105,7 @@ public final class BrokerQueries {
                 .ifPresentOrElse(
                         reason -> responses.failures().put(id, reason),
                         () -> responses.values().put(id, response.join())));
-        return new ClusterSpace(responses);
+        return responses;
     }
 
     Responses<Integer> minIsr() {

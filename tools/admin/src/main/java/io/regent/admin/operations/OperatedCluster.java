@@ -5,12 +5,14 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.regent.admin.common.CommandFailure;
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.admin.connect.ClientSettings;
 import io.regent.admin.connect.Reads;
 import io.regent.admin.health.ZooKeeperServers;
 import io.regent.admin.output.Output;
 import io.regent.admin.reading.Disks;
 import io.regent.broker.StartupException;
+import io.regent.broker.api.report.HealthReport;
 import io.regent.controller.core.leadership.MinIsr;
 import io.regent.controller.core.leadership.RestartCheck;
 import io.regent.controller.port.SilenceReports;
@@ -40,6 +42,7 @@ import io.regent.zk.client.ZooKeeperSession;
 import io.regent.zk.cluster.ClusterAcls;
 import io.regent.zk.cluster.ClusterZnodes;
 import io.regent.zk.cluster.Lockout;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +55,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
@@ -75,6 +79,8 @@ public final class OperatedCluster implements AutoCloseable {
 
     /** A server of ZooKeeper that needs longer to tell its role counts as down. */
     private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(3);
+    /** A host that is gone usually drops packets, so the operator waits this long. */
+    private static final int PROBE_TIMEOUT_MS = 3_000;
 
     private static final int NO_NODE = -1;
 
@@ -298,6 +304,21 @@ public final class OperatedCluster implements AutoCloseable {
     /** Asks the live brokers which of their replicas are short of disk space. */
     public ClusterSpace space(ClusterImage image) {
         return new BrokerQueries(settings, image.brokers()).space();
+    }
+
+    /** Asks the live brokers for their reports. */
+    public BrokerQueries.Responses<HealthReport> reports(ClusterImage image) {
+        return new BrokerQueries(settings, image.brokers()).reports();
+    }
+
+    /** Whether a broker responds at this address, even one that is not registered. */
+    public boolean responds(String address) {
+        try (BrokerProbe probe =
+                BrokerProbe.connect(Utils.getHost(address), Utils.getPort(address), settings, PROBE_TIMEOUT_MS)) {
+            return !probe.metadata(List.of()).brokers().isEmpty();
+        } catch (IOException | CommandFailure e) {
+            return false;
+        }
     }
 
     /** The logs and volumes of the live brokers. */

@@ -81,6 +81,7 @@ public final class PlanWatch {
                         stored.progress(),
                         stored.controllerId(),
                         stored.controllerKind(),
+                        stored.known(),
                         stored.unreadable()))
                 .filter(ours -> ours.openPlan().isEmpty())
                 .orElseThrow(() -> new CommandFailure("plan " + planId

@@ -7,6 +7,7 @@ import io.regent.admin.reading.NodeReport;
 import io.regent.admin.reading.Software;
 import io.regent.broker.api.report.HealthReport;
 import io.regent.metadata.BrokerMarks;
+import io.regent.metadata.KnownBrokers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ class NodeSurveyTest {
         partitionOn(1, 2, 4);
         Registry registry = new Registry(
                 Map.of(3, member(false), 5, member(false), 6, member(false), 9, member(true)),
-                BrokerMarks.NONE.withMaintenance(Set.of(4), 0));
+                BrokerMarks.NONE.withMaintenance(Set.of(4), 0),
+                KnownBrokers.NONE);
 
         NodeList list = list(Optional.of(registry));
 
@@ -79,7 +81,7 @@ class NodeSurveyTest {
         live(1, NEW);
         partitionOn(1, 2, 3);
         reports.put(3, CompletableFuture.failedFuture(new TimeoutException()));
-        Registry registry = new Registry(Map.of(3, member(false)), BrokerMarks.NONE);
+        Registry registry = new Registry(Map.of(3, member(false)), BrokerMarks.NONE, KnownBrokers.NONE);
 
         assertThat(list(Optional.of(registry)).lines())
                 .filteredOn(line -> line.contains("registered"))

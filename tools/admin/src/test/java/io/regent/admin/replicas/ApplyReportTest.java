@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.admin.operations.PlanRate;
 import io.regent.controller.zk.shared.OperationZnodes;
+import io.regent.metadata.KnownBrokers;
 import io.regent.metadata.Move;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.Plan;
@@ -28,7 +29,13 @@ class ApplyReportTest {
         PlanHead head = new PlanHead(
                 "p", PlanHead.Origin.OPERATOR, 0, 1, new TreeSet<>(), PlanHead.Command.RUN, OptionalLong.empty(), 1);
         OperationZnodes.Stored before = new OperationZnodes.Stored(
-                ZnodeCopy.absent(), ZnodeCopy.absent(), PlanProgress.NONE, OptionalInt.of(4), kind, List.of());
+                ZnodeCopy.absent(),
+                ZnodeCopy.absent(),
+                PlanProgress.NONE,
+                OptionalInt.of(4),
+                kind,
+                KnownBrokers.NONE,
+                List.of());
 
         ApplyReport report = new ApplyReport(
                 new Approval(moves, 0, List.of(), List.of(), List.of()),

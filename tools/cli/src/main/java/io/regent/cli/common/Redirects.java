@@ -32,6 +32,9 @@ public final class Redirects {
             new Redirect("kafka-reassign-partitions|reassign|(cluster |replicas )?(re)?balance", "replicas plan"),
             new Redirect("(broker |cluster |replicas |maintenance )?(drain|decommission)", "replicas plan --drain IDS"),
             new Redirect(
+                    "(brokers? |replicas |maintenance )?(give-?up|forget|unregister)|(brokers?|replicas|maintenance) abandon",
+                    "abandon IDS"),
+            new Redirect(
                     "topic alter (-r|--replicas|--replication-factor)",
                     "replicas plan --topic NAME --replication-factor N"),
             new Redirect("zkcli|zookeeper-shell|zookeeper shell", "znodes shell"),

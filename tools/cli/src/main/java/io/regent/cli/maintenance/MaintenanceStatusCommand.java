@@ -1,5 +1,6 @@
 package io.regent.cli.maintenance;
 
+import com.google.common.collect.Sets;
 import io.regent.admin.common.Units;
 import io.regent.admin.operations.ClusterBrokers;
 import io.regent.admin.operations.ClusterSpace;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -47,12 +49,13 @@ final class MaintenanceStatusCommand implements Runnable {
             boolean live,
             Optional<Long> maintenanceSinceMs,
             boolean drained,
+            boolean abandoned,
             int replicas,
             long inSync,
             long leaders,
             long shortOfSpace) {
 
-        static Row of(int id, ClusterImage image, ClusterSpace space) {
+        static Row of(int id, ClusterImage image, ClusterSpace space, Set<Integer> abandoned) {
             List<PartitionId> held = RestartCheck.partitionsOn(Set.of(id), image);
             List<PartitionState> states = held.stream().map(image::state).toList();
             return new Row(
@@ -60,6 +63,7 @@ final class MaintenanceStatusCommand implements Runnable {
                     image.isLive(id),
                     Optional.ofNullable(image.marks().maintenance().get(id)),
                     image.marks().isDrained(id),
+                    abandoned.contains(id) && !image.isLive(id),
                     states.size(),
                     states.stream()
                             .filter(state -> image.isLive(id) && state.isr().contains(id))
@@ -72,10 +76,15 @@ final class MaintenanceStatusCommand implements Runnable {
                             .count());
         }
 
+        /** Whether the broker has stopped without replicas, and nobody expects it back. */
+        boolean isRetired() {
+            return !live && replicas == 0 && maintenanceSinceMs.isEmpty();
+        }
+
         String[] cells() {
             return new String[] {
                 Integer.toString(id),
-                live ? "live" : "down",
+                live ? "live" : abandoned ? "abandoned" : "down",
                 maintenanceSinceMs
                         .map(ms -> "since " + Instant.ofEpochMilli(ms).truncatedTo(ChronoUnit.SECONDS))
                         .orElse("no"),
@@ -95,7 +104,8 @@ final class MaintenanceStatusCommand implements Runnable {
             ClusterImage image = cluster.imageWithoutSilentBrokers(stored.marks());
             ClusterSpace space = cluster.space(image);
             List<Row> rows = ClusterBrokers.known(image).stream()
-                    .map(id -> Row.of(id, image, space))
+                    .map(id -> Row.of(id, image, space, stored.abandoned()))
+                    .filter(row -> !row.isRetired())
                     .toList();
             output.result(
                     lines(stored, rows, space, cluster.silenceReports()),
@@ -129,6 +139,12 @@ final class MaintenanceStatusCommand implements Runnable {
                         !row.live() && !silence.verdict(row.id(), Set.of()).isEmpty())
                 .forEach(row -> lines.add(
                         "Broker " + row.id() + " counts as down because most other nodes get no responses from it."));
+        Set<Integer> retired = Sets.difference(
+                stored.marks().drained(), rows.stream().map(Row::id).collect(Collectors.toSet()));
+        if (!retired.isEmpty()) {
+            lines.add("Retired: " + Output.brokers(retired)
+                    + ". To use such an id again, run \"regent replicas release\".");
+        }
         lines.addAll(space.lines());
         switch (stored.controllerKind()) {
             case KAFKA ->

@@ -7,7 +7,7 @@ import io.regent.cli.common.UnitOptions;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** {@code --timeout} of {@code enter} and {@code leave}. Filled by the command line; one thread. */
+/** {@code --timeout} of {@code enter}, {@code leave} and {@code abandon}. Filled by the command line; one thread. */
 final class TimeoutOption {
     @Option(
             names = "--timeout",

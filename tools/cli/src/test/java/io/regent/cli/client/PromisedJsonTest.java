@@ -237,6 +237,7 @@ class PromisedJsonTest {
         eventually("health, broker down", () -> clients.run("health --json"));
         eventually("topic list, broker down", () -> clients.run("topic list --under-replicated-partitions --json"));
         eventually("maintenance leave, broker down", () -> cluster.run("maintenance leave 3 --timeout 0 --json"));
+        eventually("abandon", () -> cluster.run("abandon 3 --json"));
     }
 
     private static void eventually(String name, Supplier<Result> command) {

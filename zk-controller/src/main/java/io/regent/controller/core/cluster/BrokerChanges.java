@@ -6,6 +6,7 @@ import io.regent.controller.core.decision.DecisionBuilder;
 import io.regent.controller.core.decision.Term;
 import io.regent.controller.core.decision.WarningList;
 import io.regent.controller.core.event.Event;
+import io.regent.controller.core.leadership.Maintenance;
 import io.regent.controller.core.leadership.PartitionStateDecider;
 import io.regent.controller.core.leadership.Restarts;
 import io.regent.controller.core.topic.TopicDeletions;
@@ -71,6 +72,10 @@ public record BrokerChanges(ControllerSettings settings, Term term) {
             }
         }
         now.suspected().stream().filter(id -> !builder.edit().isRegistered(id)).forEach(changedBrokers::add);
+        if (!arrived.isEmpty()) {
+            // A partition without a surviving replica may have waited for any live broker.
+            changedBrokers.addAll(now.abandoned());
+        }
         Restarts restarts = Restarts.among(registered, now);
         if (!registered.isEmpty()) {
             restarts.handle(builder, builder.image());
@@ -80,6 +85,17 @@ public record BrokerChanges(ControllerSettings settings, Term term) {
         new PartitionStateDecider(builder, settings, restarts).decideAllOf(changedBrokers);
         TopicDeletions.brokersGone(builder, now);
         return builder.build();
+    }
+
+    /** Replaces the marks: ends the waits for abandoned brokers, and moves leaders off those in maintenance. */
+    public Decision marked(ClusterImage now, Event.MarksObserved event) {
+        ClusterImage marked = now.edit()
+                .setOperations(now.operations().withMarks(event.marks()))
+                .image();
+        DecisionBuilder builder = new DecisionBuilder(marked, term);
+        new PartitionStateDecider(builder, settings).decideAllOf(marked.abandoned());
+        TopicDeletions.brokersGone(builder, marked);
+        return new Maintenance(settings, term).handOver(builder);
     }
 
     /** Replaces the set of avoided brokers, and completes the reassignments that waited to move a leader to one. */

@@ -1,5 +1,6 @@
 package io.regent.controller.core.healing;
 
+import com.google.common.collect.Sets;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.KnownBrokers;
@@ -19,8 +20,9 @@ import java.util.TreeMap;
  * @param liveHosts how many live brokers have replicas
  * @param dead the brokers with offline replicas, and the dead brokers that the open plan waits for. A live broker in
  *     this map has a failed log directory
+ * @param abandoned the dead brokers that an operator has given up
  */
-public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> dead) {
+public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> dead, Set<Integer> abandoned) {
     /**
      * @param epoch the epoch of the broker's last registration; 0 if no controller has recorded it
      * @param digest a hash of the assignments of the affected partitions, and of whether each has a live leader
@@ -46,7 +48,11 @@ public record Damage(Set<Integer> live, int liveHosts, SortedMap<Integer, Loss> 
                 .flatMap(plan -> operations.progress().of(plan).status().awaited().stream())
                 .filter(id -> !image.isLive(id))
                 .forEach(id -> dead.computeIfAbsent(id, awaited -> loss(image, awaited)));
-        return new Damage(image.brokers().keySet(), liveHosts, dead);
+        return new Damage(
+                image.brokers().keySet(),
+                liveHosts,
+                dead,
+                Set.copyOf(Sets.intersection(image.abandoned(), dead.keySet())));
     }
 
     /** Whether the same brokers are live and damaged, whatever has happened to their partitions. */

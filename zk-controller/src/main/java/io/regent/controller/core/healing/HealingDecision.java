@@ -23,6 +23,9 @@ import java.util.TreeSet;
  * directory continues even if the directory is repaired or its broker enters maintenance. While healing is disabled,
  * even a stuck plan of an operator causes the verdict {@code PLAN_OPEN}.
  *
+ * <p>A broker that an operator has abandoned is due without a delay, even while healing is disabled. It does not count
+ * towards the limit of dead brokers.
+ *
  * @param lastPlan the cluster's last plan, whether or not it has ended
  * @param before the stored report
  * @param nowMs wall-clock time
@@ -116,10 +119,11 @@ public record HealingDecision(
                 known.filter(broker -> broker.verdict() == Verdict.HEALING).isPresent();
         boolean hasFailed = wasHealing && hasPlanFailed();
         long sinceMs = known.map(DeadBroker::sinceMs).orElse(nowMs);
+        long delayMs = damage.abandoned().contains(id) ? 0 : settings.delayMs();
         long delayFromMs = hasFailed
-                ? nowMs + Math.max(0, RETRY_MS - settings.delayMs())
+                ? nowMs + Math.max(0, RETRY_MS - delayMs)
                 : known.map(broker -> delayFromMs(id, broker)).orElse(nowMs);
-        long dueMs = Math.max(sinceMs + SETTLE_MS, LongMath.saturatedAdd(delayFromMs, settings.delayMs()));
+        long dueMs = Math.max(sinceMs + SETTLE_MS, LongMath.saturatedAdd(delayFromMs, delayMs));
         boolean isPostponed = hasFailed
                 || known.filter(broker -> broker.verdict() == Verdict.POSTPONED).isPresent();
         // A plan does not list a broker with a failed directory as emptied, so only the report shows that the plan
@@ -172,7 +176,8 @@ public record HealingDecision(
         if (isInPlan) {
             return Verdict.HEALING;
         }
-        if (areTooManyDead()) {
+        boolean isAbandoned = damage.abandoned().contains(id);
+        if (!isAbandoned && areTooManyDead()) {
             return Verdict.TOO_MANY_DEAD;
         }
         if (nowMs < dueMs) {
@@ -181,7 +186,7 @@ public record HealingDecision(
         if (openPlan().filter(plan -> !givesWay(plan)).isPresent()) {
             return Verdict.PLAN_OPEN;
         }
-        return settings.enabled() ? Verdict.DUE : Verdict.DISABLED;
+        return settings.enabled() || isAbandoned ? Verdict.DUE : Verdict.DISABLED;
     }
 
     /**
@@ -190,14 +195,14 @@ public record HealingDecision(
      */
     private boolean areTooManyDead() {
         long dead = damage.dead().keySet().stream()
-                .filter(id -> !damage.live().contains(id))
+                .filter(id -> !damage.live().contains(id) && !damage.abandoned().contains(id))
                 .count();
         return dead > settings.maxDeadBrokers() || dead >= damage.liveHosts();
     }
 
     /** Healing may replace its own plan, and any plan that is stuck. An operator's pause is respected. */
     private boolean givesWay(PlanHead plan) {
-        return settings.enabled()
+        return (settings.enabled() || !damage.abandoned().isEmpty())
                 && plan.command() != PlanHead.Command.PAUSE
                 && (runningHealing().isPresent() || isStuck(plan));
     }
@@ -246,7 +251,7 @@ public record HealingDecision(
                     ? report.brokers(Verdict.DUE, Verdict.HEALING)
                     : new TreeSet<>();
         }
-        SortedSet<Integer> due = report.brokers(Verdict.DUE, Verdict.DISABLED);
+        SortedSet<Integer> due = report.brokers(report.brokers(Verdict.DUE).isEmpty() ? Verdict.DISABLED : Verdict.DUE);
         return due.isEmpty() ? report.brokers(Verdict.DELAYED, Verdict.POSTPONED) : due;
     }
 }

@@ -6,7 +6,6 @@ import io.regent.controller.core.decision.DecisionBuilder;
 import io.regent.controller.core.decision.ElectedLeader;
 import io.regent.controller.core.decision.Reason;
 import io.regent.controller.core.decision.Term;
-import io.regent.controller.core.event.Event;
 import io.regent.controller.core.event.Handover;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
@@ -24,15 +23,14 @@ import java.util.stream.Stream;
  */
 public record Maintenance(ControllerSettings settings, Term term) {
 
-    public Decision observed(ClusterImage now, Event.MarksObserved event) {
-        return handOver(now.edit()
-                .setOperations(now.operations().withMarks(event.marks()))
-                .image());
-    }
-
     /** Begins to hand the partitions that brokers in maintenance lead to other members of their ISRs. */
     public Decision handOver(ClusterImage now) {
-        DecisionBuilder builder = new DecisionBuilder(now, term);
+        return handOver(new DecisionBuilder(now, term));
+    }
+
+    /** Ends a step with the beginning of such a handover. */
+    public Decision handOver(DecisionBuilder builder) {
+        ClusterImage now = builder.image();
         List<PartitionId> moving = now.marks().maintenance().keySet().stream()
                 .flatMap(id -> ledBy(id, now))
                 .filter(partition -> successor(now, partition, Set.of()).isPresent())

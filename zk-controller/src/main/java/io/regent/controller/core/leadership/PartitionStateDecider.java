@@ -57,12 +57,23 @@ public final class PartitionStateDecider {
         if (state.isUnreadable()) {
             return;
         }
+        AbandonedReplicas.restart(partition, builder.assignment(partition), image)
+                .ifPresent(next -> {
+                    builder.edit().setAssignment(partition, next);
+                    builder.warnOfPartition(
+                            "Partition " + partition + " starts empty on broker " + next.preferredLeader()
+                                    + ", because all of its replicas " + replicas + " were abandoned.");
+                });
         if (!state.exists()) {
             new ElectionRules(builder, image, partition).create();
         } else {
             decideLeaderAndIsr(partition);
         }
         progress(partition);
+        if (builder.state(partition).hasLeader()) {
+            AbandonedReplicas.endOfReassignment(builder.assignment(partition), image)
+                    .ifPresent(next -> reassign(partition, next));
+        }
     }
 
     /** Crashed members leave the ISR before a reassignment is checked, or it could keep only their logs. */

@@ -25,6 +25,7 @@ import java.util.Set;
  *   <li>{@link Skipped} if the partition does not exist, or its topic is being deleted or was created again.
  *   <li>If the partition already has the move's target: {@link Running} until the reassignment has completed and the
  *       removed replicas have stopped, and then {@link Done}.
+ *   <li>Skipped if the target has an abandoned broker, which healing cannot replace for lack of a spare one.
  *   <li>Skipped if the partition is being reassigned to another target, or has neither the old nor the planned
  *       replicas. The exception is a {@linkplain #isStuck stuck} reassignment from the same old replicas, to which the
  *       move may give a new target.
@@ -109,6 +110,10 @@ public sealed interface MoveState {
         }
         if (assignment.target().equals(move.to())) {
             return assignment.isReassigning() ? new Running(obstacle(move, image)) : arrived(assignment);
+        }
+        if (image.lacksSpareFor(move.to())) {
+            return new Skipped("broker " + move.to().filter(image::isAbandoned).get(0)
+                    + " was abandoned, and no other can replace it");
         }
         if (assignment.isReassigning()
                 && !(isStuck(partition, image) && assignment.origin().hasSameIds(move.from()))) {

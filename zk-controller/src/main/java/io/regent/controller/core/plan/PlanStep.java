@@ -150,7 +150,7 @@ final class PlanStep {
                 assignment.isReassigning() && (state instanceof MoveState.Ready || state instanceof MoveState.Blocked);
         if (state instanceof MoveState.Blocked(String reason) && MoveState.isUnreadable(move.partition(), now)) {
             hold(index, reason);
-        } else if (isDiverted && assignment.replicas().hasSameIds(move.from())) {
+        } else if (isDiverted && assignment.replicas().hasSameIds(move.from()) && !now.lacksSpareFor(move.to())) {
             handle(index, new MoveState.Skipped("another client has cancelled it"));
         } else if (isDiverted && awaitsNewTarget) {
             handle(index, MoveState.takenByOther(assignment));

@@ -11,6 +11,7 @@ import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ErrorCode;
 import io.regent.controller.core.event.Outcome;
 import io.regent.controller.core.leadership.ElectionRules;
+import io.regent.metadata.Abandonment;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
@@ -121,7 +122,11 @@ public record TopicCreation(ControllerSettings settings, Term term, OptionalInt 
             ErrorCode error = TopicDeletions.waitsForOfflineReplica(now, name)
                     ? ErrorCode.TOPIC_ALREADY_EXISTS
                     : ErrorCode.TOPIC_DELETION_PENDING;
-            return Optional.of(Plan.refused(error, "Topic '" + name + "' is marked for deletion."));
+            Replicas awaited = TopicDeletions.awaitedBrokers(now, name);
+            String wait = awaited.isEmpty()
+                    ? ""
+                    : " The deletion waits for the brokers " + awaited + "; " + Abandonment.advice(awaited) + ".";
+            return Optional.of(Plan.refused(error, "Topic '" + name + "' is marked for deletion." + wait));
         }
         if (now.topic(name).isPresent()) {
             return Optional.of(Plan.refused(ErrorCode.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists."));

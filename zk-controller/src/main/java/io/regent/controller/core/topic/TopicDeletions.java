@@ -14,6 +14,7 @@ import io.regent.controller.core.event.Outcome;
 import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
+import io.regent.metadata.Replicas;
 import io.regent.metadata.TopicDeletion;
 import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.DeleteTopicsZnode;
@@ -25,7 +26,8 @@ import java.util.stream.IntStream;
 
 /**
  * Deletes topics: a deletion is requested and marked, confirmed replica by replica, and completed after the last
- * confirmation. It waits for replicas on brokers that are offline, as in Kafka. Pure.
+ * confirmation. It waits for replicas on brokers that are offline, as in Kafka, unless an operator has abandoned them.
+ * Pure.
  *
  * <p>A completed deletion stays in the image until its marker is seen gone as well. So a late reading of the markers
  * cannot delete a new topic of the same name.
@@ -170,8 +172,8 @@ public record TopicDeletions(ControllerSettings settings, Term term) {
     }
 
     /**
-     * Brokers went offline. A deletion completes if it waited only for replicas on them that a reassignment had
-     * removed.
+     * Brokers went offline or were abandoned. A deletion completes if it waited only for abandoned brokers, or for
+     * replicas that a reassignment had removed.
      */
     public static void brokersGone(DecisionBuilder builder, ClusterImage now) {
         now.deletions()
@@ -189,15 +191,32 @@ public record TopicDeletions(ControllerSettings settings, Term term) {
                 .anyMatch(topic -> IntStream.range(0, topic.partitionCount())
                         .anyMatch(number -> topic.assignment(number).replicas().stream()
                                 .anyMatch(broker -> !progress.isConfirmed(broker, number)
+                                        && !now.isAbandoned(broker)
                                         && !now.isReplicaOnline(broker, new PartitionId(name, number)))));
     }
 
+    /** The brokers that are down, and for which the deletion of this topic waits. The deletion must have begun. */
+    public static Replicas awaitedBrokers(ClusterImage now, String name) {
+        TopicDeletion progress = now.deletions().get(name);
+        return Replicas.of(now.topic(name).stream()
+                .flatMapToInt(topic -> IntStream.range(0, topic.partitionCount())
+                        .flatMap(number -> topic.assignment(number).replicas().stream()
+                                .filter(broker -> !progress.isConfirmed(broker, number))))
+                .distinct()
+                .filter(broker -> !now.isLive(broker) && !now.isAbandoned(broker))
+                .sorted()
+                .toArray());
+    }
+
     private static boolean isConfirmedByAll(DecisionBuilder builder, TopicImage topic, TopicDeletion progress) {
+        ClusterImage before = builder.edit().base();
         for (int number = 0; number < topic.partitionCount(); number++) {
             int partition = number;
             Assignment assignment = topic.assignment(number);
             IntStream awaited = IntStream.concat(
-                    assignment.replicas().stream(),
+                    assignment.replicas().stream()
+                            .filter(broker -> !before.marks().isAbandoned(broker, before.knownBrokers())
+                                    || builder.edit().isRegistered(broker)),
                     assignment.stopping().stream().filter(builder.edit()::isRegistered));
             if (!awaited.allMatch(broker -> progress.isConfirmed(broker, partition))) {
                 return false;

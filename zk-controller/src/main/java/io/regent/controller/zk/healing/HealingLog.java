@@ -7,6 +7,7 @@ import io.regent.metadata.HealingReport.Estimate;
 import io.regent.metadata.HealingReport.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /** Says for the log how the report of healing has changed. Pure functions. */
@@ -28,13 +29,20 @@ final class HealingLog {
         next.estimate()
                 .filter(estimate ->
                         estimate.partitions() > 0 && !next.estimate().equals(before.estimate()))
-                .ifPresent(estimate -> lines.add(describe(estimate, next.enabled())));
+                .ifPresent(estimate -> lines.add(describe(
+                        estimate,
+                        next.enabled() || !next.brokers(Verdict.HEALING).isEmpty())));
         return lines;
     }
 
-    /** Whatever else holds healing back is no reason while it is disabled, unless its last plan still runs. */
+    /**
+     * Whatever else holds healing back is no reason while it is disabled, unless its last plan still runs or the broker
+     * is abandoned.
+     */
     private static String reason(HealingReport report, DeadBroker broker) {
-        return report.enabled() || broker.verdict() == Verdict.HEALING
+        return report.enabled()
+                        || EnumSet.of(Verdict.DUE, Verdict.IMPOSSIBLE, Verdict.HEALING)
+                                .contains(broker.verdict())
                 ? report.reason(broker)
                 : Verdict.DISABLED.reason();
     }

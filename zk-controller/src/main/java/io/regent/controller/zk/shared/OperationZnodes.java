@@ -3,6 +3,7 @@ package io.regent.controller.zk.shared;
 import static java.util.function.Predicate.not;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.regent.metadata.BrokerMarks;
 import io.regent.metadata.ForeignRate;
 import io.regent.metadata.HealingReport;
@@ -38,6 +39,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -82,10 +84,21 @@ public final class OperationZnodes {
             PlanProgress progress,
             OptionalInt controllerId,
             ControllerKind controllerKind,
+            KnownBrokers known,
             List<String> unreadable) {
 
         public BrokerMarks marks() {
             return marksZnode.content().orElse(BrokerMarks.NONE);
+        }
+
+        /**
+         * The abandoned brokers. Only Regent's controller records whether one has been back, so there are none under
+         * another.
+         */
+        public Set<Integer> abandoned() {
+            return controllerKind == ControllerKind.REGENT
+                    ? Sets.filter(marks().abandoned().keySet(), id -> marks().isAbandoned(id, known))
+                    : Set.of();
         }
 
         /** The last plan, whether or not it has ended. */
@@ -108,7 +121,12 @@ public final class OperationZnodes {
     }
 
     public CompletableFuture<Stored> read() {
-        return RetriedCall.call(session, handle -> handle.readAll(PATHS).thenApply(OperationZnodes::stored));
+        return RetriedCall.call(session, OperationZnodes::readOnce);
+    }
+
+    /** As {@link #read}, in one attempt. */
+    public static CompletableFuture<Stored> readOnce(ZkHandle handle) {
+        return handle.readAll(PATHS).thenApply(OperationZnodes::stored);
     }
 
     /**
@@ -149,9 +167,9 @@ public final class OperationZnodes {
         Optional<Integer> epoch =
                 copy(read.get(4), ControllerEpochZnode::decode, unreadable).content();
         // A Regent controller begins each term by writing its epoch to the znode of the known brokers.
-        Optional<Integer> regentsEpoch = copy(read.get(5), KnownBrokersZnode::decode, unreadable)
-                .content()
-                .map(KnownBrokers::controllerEpoch);
+        Optional<KnownBrokers> known =
+                copy(read.get(5), KnownBrokersZnode::decode, unreadable).content();
+        Optional<Integer> regentsEpoch = known.map(KnownBrokers::controllerEpoch);
         ControllerKind kind =
                 epoch.isPresent() && epoch.equals(regentsEpoch) ? ControllerKind.REGENT : ControllerKind.KAFKA;
         return new Stored(
@@ -160,6 +178,7 @@ public final class OperationZnodes {
                 progress,
                 controller.stream().mapToInt(ControllerZnode.Content::brokerId).findFirst(),
                 controller.isEmpty() ? ControllerKind.NONE : kind,
+                known.orElse(KnownBrokers.NONE),
                 unreadable);
     }
 

@@ -30,6 +30,7 @@ class HealingDecisionTest {
     private HealingSettings settings = new HealingSettings(true, DELAY_MS, 2, 1_000);
     private final Set<Integer> live = new TreeSet<>(Set.of(1, 2, 3, 4, 5, 6, 7));
     private final SortedMap<Integer, Damage.Loss> dead = new TreeMap<>();
+    private final Set<Integer> abandoned = new TreeSet<>();
     private BrokerMarks marks = BrokerMarks.NONE;
     private Optional<PlanHead> plan = Optional.empty();
     private PlanProgress progress = PlanProgress.NONE;
@@ -51,7 +52,7 @@ class HealingDecisionTest {
     private HealingDecision.Outcome after(long ms) throws BadZnodeException {
         nowMs += ms;
         HealingDecision decision = new HealingDecision(
-                settings, new Damage(live, live.size(), dead), marks, plan, progress, stored, term, nowMs);
+                settings, new Damage(live, live.size(), dead, abandoned), marks, plan, progress, stored, term, nowMs);
         HealingDecision.Outcome outcome = decision.decide();
         if (decision.mustStore(outcome.report())) {
             stored = HealingZnode.decode(HealingZnode.encode(outcome.report()));
@@ -91,6 +92,33 @@ class HealingDecisionTest {
     void aBrokerIsDueAfterItsDelayAcrossAFailover() throws Exception {
         term++;
         assertThat(verdictAfter(DELAY_MS - 1, 7)).isEqualTo(Verdict.DELAYED);
+        assertThat(verdictAfter(1, 7)).isEqualTo(Verdict.DUE);
+    }
+
+    @Test
+    void anAbandonedBrokerIsDueAtOnceWhileHealingIsDisabledAndOtherDeadBrokersAreNot() throws Exception {
+        settings = new HealingSettings(false, DELAY_MS, 1, 1_000);
+        die(6, 60);
+        after(0);
+        assertThat(after(HealingDecision.SETTLE_MS).isDue()).isFalse();
+
+        abandoned.add(7);
+        assertThat(after(1).isDue()).isTrue();
+        HealingDecision.Outcome later = after(DELAY_MS);
+        assertThat(later.isDue()).isTrue();
+        assertThat(later.toPlan()).containsExactly(7);
+        assertThat(later.report().dead().get(6).verdict()).isEqualTo(Verdict.DISABLED);
+    }
+
+    @Test
+    void aCancelledPlanForAnAbandonedBrokerIsPostponed() throws Exception {
+        abandoned.add(7);
+        healBroker7();
+        plan = plan.map(head -> head.withCommand(PlanHead.Command.CANCEL));
+        end(PlanStatus.Phase.CANCELLED, 0);
+
+        assertThat(verdictAfter(1, 7)).isEqualTo(Verdict.POSTPONED);
+        assertThat(verdictAfter(HealingDecision.RETRY_MS - 1, 7)).isEqualTo(Verdict.POSTPONED);
         assertThat(verdictAfter(1, 7)).isEqualTo(Verdict.DUE);
     }
 

@@ -10,6 +10,7 @@ import io.regent.metadata.znode.BrokerZnode;
 import io.regent.zk.client.ZkFixture;
 import io.regent.zk.client.ZooKeeperSession;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +107,24 @@ class BrokerRegistrarTest {
         zk.expire(session);
         await().until(() -> epochs.size() == 2);
         assertThat(epochs.get(1)).isGreaterThan(epoch).isEqualTo(zk.stat(PATH).getCzxid());
+    }
+
+    @Test
+    void aGuardIsAskedOnlyBeforeLaterRegistrationsAndItsRefusalIsFinal() throws Exception {
+        ZooKeeperSession session = zk.session("b1");
+        BrokerRegistrar registrar = impatient(session);
+        AtomicInteger questions = new AtomicInteger();
+        registrar.guardReturn(handle -> CompletableFuture.completedFuture(questions.incrementAndGet() != 2));
+        registrar.register(broker(19091)).get(20, TimeUnit.SECONDS);
+        assertThat(questions).hasValue(0);
+
+        zk.delete(PATH);
+        await().until(() -> epochs.size() == 2);
+        zk.delete(PATH);
+        await().until(() -> questions.get() == 2);
+        zk.expire(session);
+
+        await().during(Duration.ofMillis(300)).until(() -> epochs.size() == 2 && questions.get() == 2);
     }
 
     @Test

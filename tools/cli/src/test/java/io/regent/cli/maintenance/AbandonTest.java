@@ -63,6 +63,7 @@ class AbandonTest {
         assertThat(cluster.operated().read().abandoned()).isEmpty();
 
         assertThat(cluster.run("abandon 3 --execute").exitsWith(0).out()).contains("single:0", "Too few brokers");
+        assertThat(cluster.run("brokers").out()).contains("down, abandoned");
         produce("single", "new");
         cluster.createTopic("doomed", ONE_IN_SYNC, List.of(List.of(1)));
         awaitOutput("health", "start a new broker, or an empty one with the id 3");
@@ -72,6 +73,11 @@ class AbandonTest {
         cluster.start(controller);
         cluster.start(4);
         cluster.run("health --wait --timeout 60s").exitsWith(0);
+        assertThat(cluster.run("maintenance status --json")
+                        .json()
+                        .get("brokers")
+                        .findValuesAsText("id"))
+                .containsExactly("1", "2", "4");
 
         cluster.start(3);
         cluster.run("health --wait --timeout 60s").exitsWith(0);

@@ -61,6 +61,10 @@ class ForeignControllerTest {
                             .exitsWith(1)
                             .err())
                     .contains("ignores maintenance marks");
+            assertThat(CommandCluster.runAsTyped("abandon 3 --execute" + cluster)
+                            .exitsWith(1)
+                            .err())
+                    .contains("cannot abandon a broker", "start an empty broker with the lost id");
             assertThat(zooKeeper.checkExists().forPath(BrokerMarksZnode.PATH)).isNull();
         }
     }

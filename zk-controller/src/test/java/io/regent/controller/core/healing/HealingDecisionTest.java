@@ -234,6 +234,12 @@ class HealingDecisionTest {
         assertThat(after(1).isDue()).isTrue();
         plan = plan.map(head -> head.withCommand(PlanHead.Command.PAUSE));
         assertThat(verdictAfter(1, 7)).isEqualTo(Verdict.PLAN_OPEN);
+
+        plan = plan.map(head -> head.withCommand(PlanHead.Command.RUN));
+        settings = new HealingSettings(false, DELAY_MS, 2, 1_000);
+        assertThat(after(1).isDue()).as("while healing is disabled").isFalse();
+        abandoned.add(7);
+        assertThat(after(1).isDue()).as("for an abandoned broker").isTrue();
     }
 
     @Test

@@ -24,11 +24,10 @@ final class HelpOverview {
             new Task("See lag, reset offsets, end transactions", "group", "transaction"),
             new Task("See health, versions and who connects", "health", "brokers", "clients"),
             new Task("See or move the controller, see failovers", "controller", "incidents"),
-            new Task("Restart brokers, move replicas and leaders", "maintenance", "replicas", "disks"),
-            new Task("Give up a broker that is lost for good", "abandon"),
+            new Task("Restart or give up brokers, move replicas", "maintenance", "abandon", "replicas"),
             new Task("Change settings of brokers, and protocols", "config", "feature"),
             new Task("Manage logins, permissions and limits", "user", "acl", "quota"),
-            new Task("Inspect log files and ZooKeeper", "dump", "znodes"),
+            new Task("Manage disks, inspect log files and ZooKeeper", "disks", "dump", "znodes"),
             new Task("Back up ZooKeeper, move to Kafka 4", "backup", "migrate"),
             new Task("Set up this tool and its image", "prepare", "completion", "container"));
 

@@ -141,6 +141,7 @@ class DryRunTest {
             controller move LIVE
             maintenance enter 1 --force LIVE
             maintenance leave 2 LIVE
+            abandon 9 LIVE
             backup begin ~/backup --zookeeper ZOOKEEPER/fresh
             backup restore ~/backup --without-broker 1,2 --zookeeper ZOOKEEPER/restoring
             backup cancel --zookeeper ZOOKEEPER/restoring

@@ -23,6 +23,7 @@ import io.regent.metadata.znode.FeatureZnode;
 import io.regent.metadata.znode.KnownBrokersZnode;
 import io.regent.metadata.znode.PartitionStateZnode;
 import io.regent.metadata.znode.PersistentZnodes;
+import io.regent.metadata.znode.ProducerIdBlockZnode;
 import io.regent.metadata.znode.SilenceZnodes;
 import io.regent.metadata.znode.TopicZnode;
 import io.regent.testing.TestPorts;
@@ -131,9 +132,9 @@ final class CheckedCluster implements AutoCloseable {
                 return false;
             }
         }
-        return KnownBrokersZnode.decode(zooKeeper.getData().forPath(KnownBrokersZnode.PATH))
-                        .minIsr(id)
-                != KnownBrokers.UNKNOWN_MIN_ISR;
+        var known = KnownBrokersZnode.decode(zooKeeper.getData().forPath(KnownBrokersZnode.PATH));
+        var block = ProducerIdBlockZnode.decode(zooKeeper.getData().forPath(ProducerIdBlockZnode.PATH));
+        return known.minIsr(id) != KnownBrokers.UNKNOWN_MIN_ISR && block.brokerId() == id;
     }
 
     /** The znodes of a cluster without a controller, so that nobody reacts to what a test writes. */

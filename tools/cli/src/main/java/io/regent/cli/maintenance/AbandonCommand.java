@@ -136,7 +136,7 @@ public final class AbandonCommand implements Callable<Integer> {
                 .filter(cluster::responds)
                 .ifPresent(address -> {
                     throw new CommandFailure("broker " + id
-                            + " is not registered in ZooKeeper, but a broker responds at its" + " last address, "
+                            + " is not registered in ZooKeeper, but a broker responds at its last address, "
                             + address + "; stop it, or restore its connection to ZooKeeper");
                 });
     }

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.regent.cli.operations.CommandCluster;
+import io.regent.metadata.KnownBrokers;
+import io.regent.testing.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,8 @@ class AbandonTest {
         cluster.run("topic delete doomed --execute");
         awaitOutput("health", "the deletion of a topic waits for broker 3");
         assertThat(cluster.run("brokers").out()).containsPattern("\n3 +127.0.0.1:\\d+ .* down");
+
+        assertRefusalWhileABrokerRespondsAtTheLastAddress();
 
         JsonNode preview = cluster.run("abandon 3 --json").exitsWith(0).json();
         assertThat(preview.get("emptied").findValuesAsText("topic")).containsExactly("single");
@@ -124,6 +129,16 @@ class AbandonTest {
         Files.move(directory.resolve("logs-3"), directory.resolve("burnt"));
         cluster.start(3);
         cluster.run("health --wait --timeout 60s").exitsWith(0);
+    }
+
+    /** A proxy to broker 1 stands for broker 3, running without a ZooKeeper session. */
+    private void assertRefusalWhileABrokerRespondsAtTheLastAddress() throws IOException {
+        KnownBrokers known = cluster.operated().read().known();
+        int lastPort = Utils.getPort(known.address(3).orElseThrow());
+        try (var _ = new TcpProxy(
+                "127.0.0.1", lastPort, Utils.getPort(known.address(1).orElseThrow()))) {
+            assertThat(cluster.run("abandon 3 --execute").exitsWith(1).err()).contains("responds at its last address");
+        }
     }
 
     private void produce(String topic, String... values) throws Exception {

@@ -105,6 +105,16 @@ public record HealingReport(
         return (!enabled && broker.verdict() == Verdict.TOO_MANY_DEAD ? Verdict.DISABLED : broker.verdict()).reason();
     }
 
+    /**
+     * As {@link #reason}, but while healing is disabled, that is the only reason. The exceptions are a plan that still
+     * runs, and an abandoned broker.
+     */
+    public String mainReason(DeadBroker broker) {
+        boolean isActive = enabled
+                || EnumSet.of(Verdict.DUE, Verdict.IMPOSSIBLE, Verdict.HEALING).contains(broker.verdict());
+        return isActive ? reason(broker) : Verdict.DISABLED.reason();
+    }
+
     /** The same report, with one verdict replaced by another. */
     public HealingReport replace(Verdict before, Verdict after) {
         SortedMap<Integer, DeadBroker> next = new TreeMap<>(dead);

@@ -1,7 +1,9 @@
 package io.regent.admin.health;
 
 import com.google.common.collect.Maps;
+import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.Background;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.admin.output.Document;
 import io.regent.admin.output.JsonValues;
 import io.regent.admin.output.TextTable;
@@ -13,6 +15,7 @@ import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +24,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.client.ConnectStringParser;
 
 /**
  * The roles of ZooKeeper's servers at one moment, as a command has found them by asking each. Immutable.
  *
  * <p>Each entry of a connect string counts as one server. The entries need not be the ensemble: they may name only a
- * load balancer, or a server that has been removed. So the ensemble's size comes from a serving server, if that allows
- * the word {@code conf}. Otherwise each entry is taken for a member, and one that does not serve for a voter.
+ * load balancer, or a server that has been removed. So the ensemble's size comes from a serving server. If that does
+ * not tell it, each entry is taken for a member, and one that does not serve for a voter.
  *
  * <p>If the command could not ask all servers, the brokers' warnings count too. Those take a minute to appear.
  *
@@ -44,7 +48,7 @@ public record ZooKeeperServers(Map<String, ServerRole> roles, Optional<Members> 
     private static final int USUAL_VOTERS = 3;
 
     public record Members(int voters, int observers) {
-        /** Reads a response to {@code conf}. Empty if the server has refused that word. */
+        /** Reads a response to {@code conf}, or the znode of the configuration. Empty if it names no server. */
         static Optional<Members> parse(String response) {
             List<String> servers =
                     response.lines().filter(line -> line.startsWith("server.")).toList();
@@ -73,7 +77,10 @@ public record ZooKeeperServers(Map<String, ServerRole> roles, Optional<Members> 
                 .min(Map.Entry.comparingByValue())
                 .flatMap(server -> server.getValue() == ServerRole.STANDALONE
                         ? Optional.of(new Members(1, 0))
-                        : members(server.getKey(), security, timeoutMs));
+                        : members(server.getKey(), security, timeoutMs)
+                                .or(() -> roles.values().stream().allMatch(ServerRole::serves)
+                                        ? Optional.empty()
+                                        : storedMembers(server.getKey(), security, timeoutMs)));
         return new ZooKeeperServers(roles, members, List.of());
     }
 
@@ -84,6 +91,17 @@ public record ZooKeeperServers(Map<String, ServerRole> roles, Optional<Members> 
             return Members.parse(ServerStatus.readConfiguration(
                     new InetSocketAddress(name.getHostString(), name.getPort()), security, timeoutMs));
         } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Reads the members from their znode. That needs a session, so it is done only if an entry does not serve. */
+    private static Optional<Members> storedMembers(String entry, ZkSecurity security, int timeoutMs) {
+        try (ZooKeeperView view = ZooKeeperView.connect(entry, timeoutMs, security)) {
+            byte[] config = ZooKeeperView.call(
+                    "read the members", () -> view.curator().getData().forPath(ZooDefs.CONFIG_NODE));
+            return Members.parse(new String(config, StandardCharsets.UTF_8));
+        } catch (CommandFailure e) {
             return Optional.empty();
         }
     }

@@ -113,6 +113,10 @@ public record AbandonmentCost(
         list(lines, "Damaged ranges that are lost unless a live replica has them", ranges.size(), ranges);
         if (emptied.isEmpty() && shortened.isEmpty() && ranges.isEmpty()) {
             lines.add("No record is lost.");
+        } else if (!emptied.isEmpty() || !shortened.isEmpty()) {
+            lines.add(
+                    "A group that has committed beyond a partition's new end can skip new records. Before producers continue,"
+                            + " find such groups with \"regent group describe\", and run \"regent group reset\".");
         }
         list(lines, "Topics whose deletion waits no longer", deletions.size(), deletions);
         if (withoutSpare > 0) {

@@ -233,7 +233,7 @@ public record PlanReport(
         return "Healing: "
                 + (broker.isDirectory() ? damage : "broker " + id + " is dead")
                 + ", with " + Units.count(broker.replicas(), "replica") + "; "
-                + (healing.enabled() ? broker.verdict() : HealingReport.Verdict.DISABLED).reason() + ".";
+                + healing.mainReason(broker) + ".";
     }
 
     private static void section(List<String> lines, String heading, List<String> entries) {

@@ -36,8 +36,9 @@ import picocli.CommandLine.Mixin;
         examples = {"regent abandon 3", "regent abandon 3 --execute"})
 public final class AbandonCommand implements Callable<Integer> {
     private static final String RETURN =
-            "If such a broker returns with this release of Regent, it sets its old logs aside."
-                    + " Keep any other broker stopped until its disks are empty, because it would truncate or delete its old logs.";
+            "If such a broker returns with its disks and this release of Regent, it sets its old logs aside."
+                    + " Keep any other broker stopped until its disks are empty, because it would truncate or delete its old logs."
+                    + " That also holds for the old disks once an empty broker has used the id.";
 
     @Mixin
     private BrokerIds brokers;

@@ -67,11 +67,14 @@ class AbandonTest {
         assertThat(preview.get("deletions")).extracting(JsonNode::asText).containsExactly("doomed");
         assertThat(cluster.operated().read().abandoned()).isEmpty();
 
-        assertThat(cluster.run("abandon 3 --execute").exitsWith(0).out()).contains("single:0", "Too few brokers");
+        assertThat(cluster.run("abandon 3 --execute").exitsWith(0).out())
+                .contains("single:0", "Too few brokers", "regent group reset");
         assertThat(cluster.run("brokers").out()).contains("down, abandoned");
         produce("single", "new");
         cluster.createTopic("doomed", ONE_IN_SYNC, List.of(List.of(1)));
         awaitOutput("health", "start a new broker, or an empty one with the id 3");
+        awaitOutput("replicas status", "none of its replicas can be created elsewhere");
+        assertThat(cluster.run("replicas status").out()).doesNotContain("Plan again");
 
         int controller = cluster.operated().read().controllerId().orElseThrow();
         cluster.stop(controller);

@@ -230,7 +230,7 @@ final class PlanStatusBuilder {
 
     private List<String> notes(Phase phase) {
         Stream<String> notEmptied = head.emptied().stream()
-                .filter(id -> phase == Phase.FINISHED && now.hostsAny(id))
+                .filter(id -> phase == Phase.FINISHED && now.hostsAny(id) && !now.isAbandoned(id))
                 .map(id -> "Broker " + id
                         + " still has replicas, which the plan did not cover or skipped. Plan again to empty it.");
         return Stream.concat(notes.stream(), notEmptied).toList();

@@ -7,7 +7,6 @@ import io.regent.metadata.HealingReport.Estimate;
 import io.regent.metadata.HealingReport.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 
 /** Says for the log how the report of healing has changed. Pure functions. */
@@ -18,10 +17,10 @@ final class HealingLog {
         List<String> lines = new ArrayList<>();
         next.dead().forEach((id, broker) -> {
             DeadBroker known = before.dead().get(id);
-            if (known == null || !reason(before, known).equals(reason(next, broker))) {
+            if (known == null || !before.mainReason(known).equals(next.mainReason(broker))) {
                 lines.add("Healing: " + (broker.isDirectory() ? "a log directory of broker " : "broker ") + id
                         + " with " + broker.replicas() + " replicas has been dead since "
-                        + Instant.ofEpochMilli(broker.sinceMs()) + "; " + reason(next, broker));
+                        + Instant.ofEpochMilli(broker.sinceMs()) + "; " + next.mainReason(broker));
             }
         });
         Sets.difference(before.dead().keySet(), next.dead().keySet())
@@ -33,18 +32,6 @@ final class HealingLog {
                         estimate,
                         next.enabled() || !next.brokers(Verdict.HEALING).isEmpty())));
         return lines;
-    }
-
-    /**
-     * Whatever else holds healing back is no reason while it is disabled, unless its last plan still runs or the broker
-     * is abandoned.
-     */
-    private static String reason(HealingReport report, DeadBroker broker) {
-        return report.enabled()
-                        || EnumSet.of(Verdict.DUE, Verdict.IMPOSSIBLE, Verdict.HEALING)
-                                .contains(broker.verdict())
-                ? report.reason(broker)
-                : Verdict.DISABLED.reason();
     }
 
     /** The problems come with advice, which nobody needs for a plan that will not run. */

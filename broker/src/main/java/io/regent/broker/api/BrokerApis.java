@@ -1,5 +1,7 @@
 package io.regent.broker.api;
 
+import io.regent.broker.RegentConfigs;
+import io.regent.broker.api.records.SilentBrokerHints;
 import io.regent.broker.api.config.AlterConfigsHandler;
 import io.regent.broker.api.config.BrokerLoggers;
 import io.regent.broker.api.config.ClientQuotasHandler;
@@ -152,6 +154,7 @@ public final class BrokerApis implements AutoCloseable {
     private final LocalController controller;
     private final Remote remote;
     private final FetchSessions sessions;
+    private final SilentBrokerHints hints;
     private final FetchHandler fetch;
     private final NewProducers newProducers;
 
@@ -174,10 +177,15 @@ public final class BrokerApis implements AutoCloseable {
         this.newProducers = new NewProducers(components.logs().producerBudget(), Time.SYSTEM);
         this.sessions = new FetchSessions(
                 this.config.getInt(ServerConfigs.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS_CONFIG), Time.SYSTEM);
+        this.hints = new SilentBrokerHints(identity.brokerId(), controller::mayHaveJustDied, Time.SYSTEM);
+        if (this.config.getBoolean(RegentConfigs.CLIENT_HINTS_ENABLE_CONFIG)) {
+            components.metadata().addListener((now, _) -> hints.onUpdate(now));
+        }
         this.fetch = new FetchHandler(
                 components.replicas(),
                 components.metadata(),
                 sessions,
+ hints,
                 this.config.getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG));
     }
 
@@ -368,5 +376,6 @@ public final class BrokerApis implements AutoCloseable {
     public void close() {
         fetch.close();
         sessions.close();
+        hints.close();
     }
 }

@@ -22,7 +22,7 @@ import org.pcollections.PMap;
  * every topic that did not change between them.
  */
 public final class MetadataSnapshot {
-    static final MetadataSnapshot EMPTY = new MetadataSnapshot(
+    public static final MetadataSnapshot EMPTY = new MetadataSnapshot(
             HashTreePMap.empty(), HashTreePMap.empty(), Collections.emptySortedMap(), OptionalInt.empty(), 0);
 
     private final PMap<String, TopicMetadata> topics;

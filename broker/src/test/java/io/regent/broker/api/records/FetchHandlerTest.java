@@ -59,6 +59,7 @@ class FetchHandlerTest {
     Path directory;
 
     private final FetchSessions sessions = new FetchSessions(10, Time.SYSTEM);
+    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, Time.SYSTEM);
     private TestBroker broker;
     private FetchHandler handler;
 
@@ -123,7 +124,7 @@ class FetchHandlerTest {
                         .setTopicName(TestBroker.TOPIC)
                         .setLeader(1));
         broker.leaderAndIsr(TestBroker.state(1, 0, 0, List.of(1)));
-        handler = new FetchHandler(broker.replicas, broker.context.metadata(), sessions, 1 << 20);
+        handler = new FetchHandler(broker.replicas, broker.context.metadata(), sessions, hints, 1 << 20);
     }
 
     @AfterEach
@@ -131,6 +132,7 @@ class FetchHandlerTest {
         FakeAuthorizer.grant(Set.of());
         handler.close();
         sessions.close();
+        hints.close();
         broker.close();
     }
 

@@ -62,6 +62,7 @@ class ReplacedBrokerTest {
     private static final int UNKNOWN = 3;
 
     private final FetchSessions sessions = new FetchSessions(10, Time.SYSTEM);
+    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, Time.SYSTEM);
     private TestBroker broker;
     private FetchHandler fetches;
 
@@ -74,7 +75,7 @@ class ReplacedBrokerTest {
         broker.leaderAndIsr(TestBroker.state(1, 0, 0, List.of(1, 2)).setPartitionIndex(REPLICATED));
         broker.leaderAndIsr(TestBroker.state(2, 0, 0, List.of(1, 2)).setPartitionIndex(FOLLOWED));
         TestRecords.append(broker, "first");
-        fetches = new FetchHandler(broker.replicas, broker.context.metadata(), sessions, 1 << 20);
+        fetches = new FetchHandler(broker.replicas, broker.context.metadata(), sessions, hints, 1 << 20);
     }
 
     private void announce(Node... live) {
@@ -93,6 +94,7 @@ class ReplacedBrokerTest {
     void stop() throws Exception {
         fetches.close();
         sessions.close();
+        hints.close();
         broker.close();
     }
 

@@ -56,6 +56,7 @@ class WaitingFetchesTest {
 
     private final List<TestClient> clients = new ArrayList<>();
     private final FetchSessions sessions = new FetchSessions(10, Time.SYSTEM);
+    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, Time.SYSTEM);
     private final RequestServer server = new RequestServer(TestServer.config(Map.of()));
     private final AtomicInteger handled = new AtomicInteger();
     private TestBroker broker;
@@ -88,7 +89,7 @@ class WaitingFetchesTest {
         long heapBytes = FetchHandler.WAITS_SHARE_OF_HEAP
                 * ROOM_FOR_FETCHES
                 * WaitingFetches.bytesOf(request(CONSUMER, PARTITIONS));
-        handler = new FetchHandler(broker.replicas, broker.context.metadata(), sessions, 1 << 20, heapBytes);
+        handler = new FetchHandler(broker.replicas, broker.context.metadata(), sessions, hints, 1 << 20, heapBytes);
         server.bind();
         server.serve(request -> {
             handler.handle(request);
@@ -102,6 +103,7 @@ class WaitingFetchesTest {
         server.close();
         handler.close();
         sessions.close();
+        hints.close();
         broker.close();
     }
 

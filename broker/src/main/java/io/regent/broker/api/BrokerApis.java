@@ -1,7 +1,6 @@
 package io.regent.broker.api;
 
 import io.regent.broker.RegentConfigs;
-import io.regent.broker.api.records.SilentBrokerHints;
 import io.regent.broker.api.config.AlterConfigsHandler;
 import io.regent.broker.api.config.BrokerLoggers;
 import io.regent.broker.api.config.ClientQuotasHandler;
@@ -37,6 +36,7 @@ import io.regent.broker.api.records.NewProducerGate;
 import io.regent.broker.api.records.NewProducers;
 import io.regent.broker.api.records.OffsetForLeaderEpochHandler;
 import io.regent.broker.api.records.ProduceHandler;
+import io.regent.broker.api.records.SilentBrokerHints;
 import io.regent.broker.api.records.session.FetchSessions;
 import io.regent.broker.api.report.HealthReport;
 import io.regent.broker.api.routing.ApiRouter;
@@ -185,7 +185,7 @@ public final class BrokerApis implements AutoCloseable {
                 components.replicas(),
                 components.metadata(),
                 sessions,
- hints,
+                hints,
                 this.config.getInt(ServerConfigs.FETCH_MAX_BYTES_CONFIG));
     }
 

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
-import io.regent.testing.Programs;
-import io.regent.local.process.Signal;
 import io.regent.local.process.Processes;
+import io.regent.local.process.Signal;
+import io.regent.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,9 +54,24 @@ class FrozenLeaderIT {
             cluster.awaitIsr(TOPIC, 3);
             String address = "127.0.0.1:" + cluster.portOf(1);
             for (String peer : List.of("kafka-3.9", "kafka-4")) {
-                start(peer, PeerProcess.builder(peer, PrintingConsumer.class.getName(), address, TOPIC, REQUEST_TIMEOUT_MS));
+                start(
+                        peer,
+                        PeerProcess.builder(
+                                peer, PrintingConsumer.class.getName(), address, TOPIC, REQUEST_TIMEOUT_MS));
             }
-            start("kcat", new ProcessBuilder("kcat", "-C", "-q", "-u", "-b", address, "-t", TOPIC, "-X", "socket.timeout.ms=" + REQUEST_TIMEOUT_MS));
+            start(
+                    "kcat",
+                    new ProcessBuilder(
+                            "kcat",
+                            "-C",
+                            "-q",
+                            "-u",
+                            "-b",
+                            address,
+                            "-t",
+                            TOPIC,
+                            "-X",
+                            "socket.timeout.ms=" + REQUEST_TIMEOUT_MS));
             writeToEachPartition(address);
             awaitEachRecordOnce();
 
@@ -77,7 +91,11 @@ class FrozenLeaderIT {
 
     private void start(String name, ProcessBuilder consumer) throws IOException {
         Path output = directory.resolve(name);
-        consumers.put(output, consumer.redirectErrorStream(true).redirectOutput(output.toFile()).start());
+        consumers.put(
+                output,
+                consumer.redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start());
     }
 
     private void writeToEachPartition(String address) throws Exception {
@@ -85,18 +103,21 @@ class FrozenLeaderIT {
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int partition = 0; partition < 3; partition++) {
                 String value = "value-" + written.size();
-                producer.send(new ProducerRecord<>(TOPIC, partition, null, value)).get();
+                producer.send(new ProducerRecord<>(TOPIC, partition, null, value))
+                        .get();
                 written.add(value);
             }
         }
     }
 
     private void awaitEachRecordOnce() {
-        consumers.keySet().forEach(output -> Awaitility.await()
-                .atMost(ItCluster.TIMEOUT)
-                .untilAsserted(() -> assertThat(Files.readAllLines(output))
-                        .as("what %s has read", output.getFileName())
-                        .filteredOn(line -> line.startsWith("value-"))
-                        .containsExactlyInAnyOrderElementsOf(written)));
+        consumers
+                .keySet()
+                .forEach(output -> Awaitility.await()
+                        .atMost(ItCluster.TIMEOUT)
+                        .untilAsserted(() -> assertThat(Files.readAllLines(output))
+                                .as("what %s has read", output.getFileName())
+                                .filteredOn(line -> line.startsWith("value-"))
+                                .containsExactlyInAnyOrderElementsOf(written)));
     }
 }

@@ -59,6 +59,7 @@ class DrillIT {
         assertThat(report)
                 .contains("a past of 10 partitions")
                 .containsPattern("Pause of commits, ms +[1-9]")
+                .containsPattern("Pause of fetches, ms +[1-9]")
                 .containsPattern("Pause of transactions, ms +[1-9]");
         assertThat(new ObjectMapper().readTree(json.toFile()).at("/applications/0/rounds"))
                 .hasSize(3)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.yammer.metrics.core.Meter;
 import io.regent.broker.api.records.session.FetchSessions;
+import io.regent.broker.log.FakeTime;
 import io.regent.broker.network.Request;
 import io.regent.broker.replica.control.TestBroker;
 import io.regent.broker.replica.control.TestRecords;
@@ -36,7 +37,6 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import io.regent.broker.log.FakeTime;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
@@ -101,7 +101,8 @@ class SilentBrokerHintsTest {
     @Test
     void anIdleSessionGetsItsHintWithoutWaitingAndThenTheRecordsThatItWasRefused() {
         Connection consumer = new Connection(JAVA);
-        int session = consumer.send(request(0, LED).metadata(FetchMetadata.INITIAL)).sessionId();
+        int session =
+                consumer.send(request(0, LED).metadata(FetchMetadata.INITIAL)).sessionId();
         announceLeader(3, 1, 3);
 
         FetchResponse hint = consumer.send(request(60_000).metadata(new FetchMetadata(session, 1)));
@@ -232,7 +233,9 @@ class SilentBrokerHintsTest {
     }
 
     private static List<Node> nodes(int... ids) {
-        return IntStream.of(ids).mapToObj(id -> new Node(id, "127.0.0.1", UNUSED_PORT)).toList();
+        return IntStream.of(ids)
+                .mapToObj(id -> new Node(id, "127.0.0.1", UNUSED_PORT))
+                .toList();
     }
 
     private static UpdateMetadataPartitionState state(int index, int leader, List<Integer> isr) {

@@ -5,5 +5,6 @@ public enum Activity {
     WRITES,
     READS,
     COMMITS,
+    FETCHES,
     TRANSACTIONS
 }

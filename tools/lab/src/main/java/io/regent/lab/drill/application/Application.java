@@ -17,8 +17,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * A producer, six consumer groups and optionally transactional producers, all with the settings of one profile. They
- * have topics of their own, so that no other client's pause becomes theirs.
+ * A producer, six consumer groups, a consumer without a group and optionally transactional producers, all with the
+ * settings of one profile. They have topics of their own, so that no other client's pause becomes theirs.
  *
  * <p>The producer writes to at most 12 partitions. It sends once for every five of the drill's own records of a
  * partition, which is every 100 ms by default, and always between every 20 and every 500 ms. The groups call
@@ -101,6 +101,8 @@ public final class Application implements AutoCloseable {
             readers.add(reader);
             launch(reader);
         }
+        var withoutGroup = profile.settingsWith(Map.of("auto.offset.reset", "earliest"));
+        launch(new FetchingClient(kafka.consumer(withoutGroup, new ByteArrayDeserializer()), topic, partitions));
         if (workload.transactions()) {
             for (int number = 0; number < TRANSACTIONAL_PRODUCERS; number++) {
                 var settings = Map.of("transactional.id", id(number));

@@ -127,7 +127,8 @@ public final class ApplicationReport {
         }
         // Only drills in which a broker falls silent run tuned clients.
         if (applications.stream().anyMatch(application -> application.profile() == ClientProfile.TUNED)) {
-            notes.add("Clients wait for a silent broker until they time out; tuned ones have the production guide's"
+            notes.add("Writes and commits wait for a silent broker until they time out, and reads wait for both."
+                    + " Fetches show when a consumer has found the new leaders. Tuned clients have the production guide's"
                     + " timeouts. The drill's own writes go directly to the new leaders, as a new client's would.");
         }
         return new Block.Notes(List.copyOf(notes));

@@ -119,7 +119,7 @@ public final class RoundHtml {
         boolean silent = isSilent(round);
         return "A wait is the time between two acknowledged writes."
                 + (silent
-                        ? " A client with a request in flight to the unresponsive broker waits for its request.timeout.ms."
+                        ? " A producer with a request in flight to the unresponsive broker waits for its request.timeout.ms."
                         : "")
                 + (round.interrupted().isEmpty()
                         ? ""

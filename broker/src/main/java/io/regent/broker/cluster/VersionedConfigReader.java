@@ -147,8 +147,8 @@ public final class VersionedConfigReader {
     }
 
     /**
-     * Whether a topic's configuration has been removed, with all others or alone. Whoever creates a topic together with
-     * its id, as Kafka and Regent do, writes its configuration first. A rewritten topic may have got its id later.
+     * Whether a topic's configuration has been removed, with all others or alone. A tool that creates a topic together
+     * with its id, as Kafka and Regent do, writes its configuration first. A rewritten topic may have got its id later.
      */
     private static boolean hasLostConfig(String name, Znode topic, Optional<Znode> parent) {
         if (parent.filter(found -> found.czxid() <= topic.czxid()).isEmpty()) {

@@ -163,7 +163,7 @@ public final class MetadataCache {
                 });
     }
 
-    /** Listeners are told of no deletion: ZooKeeper may only have lost a topic, whose offsets must then stay. */
+    /** Listeners learn of no deletion: ZooKeeper may only have lost a topic, whose offsets must then stay. */
     private synchronized void drop(List<TopicMetadata> missing) {
         MetadataSnapshot next = new SnapshotUpdate(current).remove(missing);
         int dropped = current.topics().size() - next.topics().size();

@@ -37,7 +37,7 @@ import org.apache.zookeeper.client.ConnectStringParser;
  * <p>If the command could not ask all servers, the brokers' warnings count too. Those take a minute to appear.
  *
  * @param roles by address, in the order of the connect string
- * @param members the size of the ensemble, if a server has told it
+ * @param members the size of the ensemble, if a server has reported it
  * @param reported the brokers' warnings about servers that are down
  */
 public record ZooKeeperServers(Map<String, ServerRole> roles, Optional<Members> members, List<HealthFinding> reported) {
@@ -128,7 +128,9 @@ public record ZooKeeperServers(Map<String, ServerRole> roles, Optional<Members> 
                 roles, members, warnings.stream().filter(DownServers::isWarning).toList());
     }
 
-    /** Whether any server has told its state. If none has, the fault may lie with the command's host or settings. */
+    /**
+     * Whether any server has reported its state. If none has, the fault may lie with the command's host or settings.
+     */
     private boolean isReached() {
         return count(role -> role.serves() || role == ServerRole.NOT_SERVING) > 0;
     }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * The reassignments that no open plan has begun, such as those of Kafka's script or Cruise Control. They are read from
  * ZooKeeper, so it does not matter how they began, or whether the controller is Regent's. Immutable.
  *
- * @param moves sorted by partition. A move has 0 bytes if a broker has not told the size of its replica
+ * @param moves sorted by partition. A move has 0 bytes if a broker has not reported the size of its replica
  */
 public record OtherReassignments(ClusterImage image, List<PlanStatus.Running> moves) {
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.broker.api.topic.BrokerShortage;
 import io.regent.broker.network.LogLines;
 import io.regent.broker.network.TestClient;
 import java.io.IOException;
@@ -30,9 +31,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TopicDeletionDisabledException;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -49,6 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that rules and stores nothing, beside a broker. */
 @Tag("thorough")
@@ -334,24 +340,50 @@ class ControllerOnlyTest {
         }
     }
 
-    @Test
-    void theControllerDoesNotCountAsABrokerForTheReplicasOfInternalTopics() throws Exception {
-        BrokerServer broker = cluster.start(
-                BROKER,
-                Map.of(
-                        "regent.node.roles",
-                        "broker",
-                        "controlled.shutdown.enable",
-                        "false",
-                        "regent.internal.topics.fit.enable",
-                        "true",
-                        "transaction.state.log.num.partitions",
-                        "1"));
-        try (Admin admin = TestCluster.admin(broker)) {
-            startController(CONTROLLER);
-            awaitController(admin, CONTROLLER);
+    /** Clients ask any node of the metadata for their coordinator, and that node creates the topic. */
+    @ParameterizedTest
+    @ValueSource(ints = {BROKER, CONTROLLER})
+    void theControllerDoesNotCountAsABrokerForTheReplicasOfInternalTopics(int asked) {
+        Map<Integer, BrokerServer> nodes = startBrokerAndController("regent.internal.topics.fit.enable", "true");
 
-            assertThat(admin.fenceProducers(List.of("writer")).all()).succeedsWithin(PATIENCE);
+        await().atMost(PATIENCE).until(() -> findTransactionCoordinator(nodes.get(asked)) == Errors.NONE);
+    }
+
+    @Test
+    void aShortageOfBrokersIsExplainedWithoutCountingTheController() {
+        BrokerServer node = startBrokerAndController("transaction.state.log.replication.factor", "2")
+                .get(BROKER);
+        try (LogLines log = new LogLines()) {
+            await().atMost(PATIENCE.plus(BrokerShortage.START_GAP))
+                    .until(() -> findTransactionCoordinator(node) != Errors.NONE
+                            && !log.containing("Transactions do not work").isEmpty());
+
+            assertThat(log.containing("is 2 and only 1 broker is live")).hasSize(1);
+        }
+    }
+
+    /** Starts both nodes with the same settings for {@code __transaction_state}, as the manual demands. */
+    private Map<Integer, BrokerServer> startBrokerAndController(String key, String value) {
+        Map<String, String> settings = new HashMap<>(
+                Map.of(key, value, "transaction.state.log.num.partitions", "1", "controlled.shutdown.enable", "false"));
+        settings.put("regent.node.roles", "broker");
+        BrokerServer broker = cluster.start(BROKER, settings);
+        settings.put("regent.node.roles", "controller");
+        BrokerServer controller = cluster.start(CONTROLLER, settings);
+        try (Admin admin = TestCluster.admin(broker)) {
+            awaitController(admin, CONTROLLER);
+        }
+        return Map.of(BROKER, broker, CONTROLLER, controller);
+    }
+
+    private static Errors findTransactionCoordinator(BrokerServer node) throws IOException {
+        var request = new FindCoordinatorRequestData()
+                .setKeyType(CoordinatorType.TRANSACTION.id())
+                .setKey("writer");
+        try (TestClient client = new TestClient(Utils.getPort(TestCluster.address(node)))) {
+            return ((FindCoordinatorResponse)
+                            client.call(new FindCoordinatorRequest.Builder(request).build((short) 3), 0))
+                    .error();
         }
     }
 

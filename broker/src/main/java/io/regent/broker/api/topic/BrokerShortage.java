@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.internals.Topic;
@@ -42,6 +43,7 @@ public final class BrokerShortage {
 
     private final AbstractConfig config;
     private final MetadataCache metadata;
+    private final IntSupplier liveBrokers;
     private final Duration startGap;
 
     /** The keys that were reported, or are about to be. */
@@ -50,8 +52,12 @@ public final class BrokerShortage {
     /** When this broker started, or saw another one join during a shortage. */
     private volatile long lastStartNs = System.nanoTime();
 
-    /** @param startGap how long after a broker's start a shortage is not reported */
-    public BrokerShortage(AbstractConfig config, MetadataCache metadata, Duration startGap) {
+    /**
+     * @param liveBrokers returns the number of live brokers, without a controller-only node
+     * @param startGap how long after a broker's start a shortage is not reported
+     */
+    public BrokerShortage(AbstractConfig config, MetadataCache metadata, IntSupplier liveBrokers, Duration startGap) {
+        this.liveBrokers = liveBrokers;
         this.config = config;
         this.metadata = metadata;
         this.startGap = startGap;
@@ -59,7 +65,7 @@ public final class BrokerShortage {
 
     /** The controller has refused the topic's replication factor, with this message. */
     void refused(String topic, String message) {
-        int brokers = metadata.current().aliveBrokers().size();
+        int brokers = liveBrokers.getAsInt();
         if (Topic.isInternal(topic)) {
             refusals.put(topic, new Refusal(brokers, message, System.nanoTime()));
         }
@@ -67,8 +73,7 @@ public final class BrokerShortage {
         if (!reported.add(key)) {
             return;
         }
-        Predicate<MetadataSnapshot> isOutdated =
-                now -> now.contains(topic) || now.aliveBrokers().size() > brokers;
+        Predicate<MetadataSnapshot> isOutdated = now -> now.contains(topic) || liveBrokers.getAsInt() > brokers;
         long waitMs = startGap.minusNanos(System.nanoTime() - lastStartNs).toMillis();
         metadata.await(isOutdated, waitMs)
                 .thenAccept(now -> {
@@ -97,7 +102,7 @@ public final class BrokerShortage {
     /** Explains each internal topic that a client has needed lately, and that still cannot be created. */
     public List<HealthFinding> problems(long nowNs) {
         MetadataSnapshot now = metadata.current();
-        int brokers = now.aliveBrokers().size();
+        int brokers = liveBrokers.getAsInt();
         return refusals.entrySet().stream()
                 .filter(each -> !now.contains(each.getKey())
                         && brokers <= each.getValue().brokers()
@@ -110,7 +115,7 @@ public final class BrokerShortage {
     public List<HealthFinding> warnings() {
         MetadataSnapshot now = metadata.current();
         String topic = Topic.GROUP_METADATA_TOPIC_NAME;
-        int brokers = now.aliveBrokers().size();
+        int brokers = liveBrokers.getAsInt();
         return !now.contains(topic)
                         && brokers > 0
                         && brokers < AutoCreatedTopics.replicationFactor(config, topic, brokers)

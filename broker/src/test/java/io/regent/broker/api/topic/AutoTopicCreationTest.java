@@ -54,7 +54,7 @@ class AutoTopicCreationTest {
                 forwarded.add(request.build());
                 return response;
             },
-            new BrokerShortage(specs.config(), metadata, Duration.ZERO),
+            new BrokerShortage(specs.config(), metadata, this::liveBrokers, Duration.ZERO),
             new TopicRoom(() -> TopicRoom.MIN_PARTITIONS, () -> shortages));
 
     @Test
@@ -148,9 +148,9 @@ class AutoTopicCreationTest {
         AutoCreatedTopics unset = specs(Map.of(FITS, "true"), 1);
 
         assertThat(set.of("__consumer_offsets").replicationFactor()).isEqualTo((short) 2);
-        assertThat(new BrokerShortage(set.config(), metadata, Duration.ZERO).warnings())
+        assertThat(new BrokerShortage(set.config(), metadata, this::liveBrokers, Duration.ZERO).warnings())
                 .hasSize(1);
-        assertThat(new BrokerShortage(unset.config(), metadata, Duration.ZERO).warnings())
+        assertThat(new BrokerShortage(unset.config(), metadata, this::liveBrokers, Duration.ZERO).warnings())
                 .isEmpty();
     }
 
@@ -175,7 +175,7 @@ class AutoTopicCreationTest {
     @Test
     void eachInternalTopicNamesItsOwnKeys() {
         announceBrokers(1);
-        BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, Duration.ZERO);
+        BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, this::liveBrokers, Duration.ZERO);
         try (CapturedLog log = new CapturedLog("io.regent.broker.api.topic", Level.WARN)) {
             shortage.refused("__consumer_offsets", "");
             shortage.refused("__transaction_state", "");
@@ -193,7 +193,7 @@ class AutoTopicCreationTest {
     @Test
     void aRefusedInternalTopicIsAProblemUntilClientsGiveUpOrBrokersArrive() {
         announceBrokers(1);
-        BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, Duration.ZERO);
+        BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, this::liveBrokers, Duration.ZERO);
         shortage.refused("orders", "");
         shortage.refused("__transaction_state", "");
 
@@ -210,7 +210,8 @@ class AutoTopicCreationTest {
 
     @Test
     void aShortageIsNotLoggedWhileBrokersStart() {
-        BrokerShortage shortage = new BrokerShortage(specs.config(), metadata, Duration.ofMinutes(10));
+        BrokerShortage shortage =
+                new BrokerShortage(specs.config(), metadata, this::liveBrokers, Duration.ofMinutes(10));
         try (CapturedLog log = new CapturedLog("io.regent.broker.api.topic", Level.WARN)) {
             for (int brokers = 1; brokers < 3; brokers++) {
                 announceBrokers(brokers);
@@ -219,6 +220,10 @@ class AutoTopicCreationTest {
             announceBrokers(3);
             assertThat(log.lines()).isEmpty();
         }
+    }
+
+    private int liveBrokers() {
+        return metadata.current().aliveBrokers().size();
     }
 
     private void announceBrokers(int count) {
@@ -265,7 +270,8 @@ class AutoTopicCreationTest {
     void aFailureToExplainAShortageIsLogged() {
         AbstractConfig withoutKeys = new AbstractConfig(new ConfigDef(), Map.of(), false);
         try (CapturedLog log = new CapturedLog("io.regent.broker.api.topic", Level.ERROR)) {
-            new BrokerShortage(withoutKeys, metadata, Duration.ZERO).refused("orders", "too few brokers");
+            new BrokerShortage(withoutKeys, metadata, this::liveBrokers, Duration.ZERO)
+                    .refused("orders", "too few brokers");
 
             assertThat(log.lines()).singleElement().asString().contains("orders", "too few brokers", "Exception");
         }

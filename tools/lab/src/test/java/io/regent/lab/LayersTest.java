@@ -25,6 +25,7 @@ class LayersTest {
         new PackageOrder(
                         "io.regent.lab.report",
                         "io.regent.lab.node",
+                        "io.regent.lab.paired",
                         "io.regent.lab.group",
                         "io.regent.lab.drill.system",
                         "io.regent.lab.drill.fault",

@@ -1,11 +1,11 @@
 package io.regent.broker.log;
 
+import io.regent.broker.log.segment.TransactionIndexReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.storage.internals.log.AbortedTxn;
 import org.apache.kafka.storage.internals.log.LogSegment;
-import org.apache.kafka.storage.internals.log.TxnIndexSearchResult;
 
 /**
  * Searches the transaction indexes of a log. Any thread may call it, without a lock.
@@ -35,13 +35,13 @@ final class AbortedTransactions {
         Optional<LogSegment> next = Optional.of(first);
         while (next.isPresent()) {
             LogSegment segment = next.get();
-            TxnIndexSearchResult read = read(segment, upperBound);
-            for (AbortedTxn entry : read.abortedTransactions) {
+            boolean isComplete = TransactionIndexReader.readFrom(segment.txnIndex(), fromOffset, entry -> {
                 if (entry.lastOffset() >= fromOffset && entry.firstOffset() < upperBound) {
                     found.add(entry);
                 }
-            }
-            next = read.isComplete ? Optional.empty() : store.segments().higherSegment(segment.baseOffset());
+                return stableOffsetOf(entry) >= upperBound;
+            });
+            next = isComplete ? Optional.empty() : store.segments().higherSegment(segment.baseOffset());
             // The cleaner replaces a segment before it removes those that it has merged into it.
             if (!store.holds(segment)) {
                 return Optional.empty();
@@ -50,27 +50,6 @@ final class AbortedTransactions {
         // A closed index looks empty.
         store.status().requireOpen();
         return Optional.of(found);
-    }
-
-    /** Reads one index. Kafka's class stops at a wrong stable offset too, and is then called with a higher bound. */
-    private static TxnIndexSearchResult read(LogSegment segment, long upperBound) {
-        long stopAt = upperBound;
-        while (true) {
-            TxnIndexSearchResult read = segment.collectAbortedTxns(0, stopAt);
-            List<AbortedTxn> entries = read.abortedTransactions;
-            if (entries.isEmpty()) {
-                return read;
-            }
-            AbortedTxn last = entries.getLast();
-            if (stableOffsetOf(last) >= upperBound) {
-                return new TxnIndexSearchResult(entries, true);
-            }
-            if (last.lastStableOffset() < stopAt) {
-                // The index has ended, or has reached a transaction that lies wholly beyond the bound.
-                return read;
-            }
-            stopAt = Math.addExact(last.lastStableOffset(), 1);
-        }
     }
 
     private static long stableOffsetOf(AbortedTxn entry) {

@@ -113,9 +113,9 @@ class StoredTransactionsTest {
             reads[round] = Costs.reads(fetch) - Costs.reads(() -> log.read(2, 1, FetchIsolation.LOG_END, true));
         }
 
-        // Each entry takes one system call, and so does the header that confirms the end of the fetch.
-        System.out.println("Index entries read with 10 and 100 segments: " + Arrays.toString(reads));
-        assertThat(reads[1]).isEqualTo(reads[0]).isBetween(3L, 4L);
+        // The index takes one read, and so does the header that confirms the end of the fetch.
+        System.out.println("Reads with 10 and 100 segments: " + Arrays.toString(reads));
+        assertThat(reads[1]).isEqualTo(reads[0]).isEqualTo(2);
     }
 
     @Test

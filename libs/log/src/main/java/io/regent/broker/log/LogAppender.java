@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.PrimitiveRef;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.record.BrokerCompressionType;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
@@ -155,15 +157,16 @@ final class LogAppender {
             AppendOrigin origin,
             PrimitiveRef.LongRef offset) {
         CompressionType compression = checked.info().sourceCompression();
+        Compression target = BrokerCompressionType.targetCompression(config.compression, compression);
         // The broker's own timestamps must be checked by the clock that they come from, or a marker could be refused.
         boolean hasClientTime =
                 origin == AppendOrigin.CLIENT && config.messageTimestampType == TimestampType.CREATE_TIME;
         LogValidator validator = new LogValidator(
-                checked.records(),
+                forValidator(checked, target),
                 store.topicPartition(),
                 hasClientTime ? time : clock.later(),
                 compression,
-                BrokerCompressionType.targetCompression(config.compression, compression),
+                target,
                 config.compact,
                 RecordBatch.CURRENT_MAGIC_VALUE,
                 config.messageTimestampType,
@@ -192,6 +195,19 @@ final class LogAppender {
             LOG.debug("Stack trace of the failed validation", e);
             throw new UnknownServerException("The broker failed to validate the records: " + cause, e);
         }
+    }
+
+    /**
+     * Copies uncompressed records to the heap if the validator will rebuild them, because Kafka's builder reads a
+     * direct buffer byte by byte. Compressed records reach the heap when they are decompressed.
+     */
+    private static MemoryRecords forValidator(CheckedRecords checked, Compression target) {
+        ByteBuffer bytes = checked.records().buffer();
+        boolean isRebuilt =
+                target.type() != CompressionType.NONE || checked.first().magic() < RecordBatch.MAGIC_VALUE_V2;
+        return isRebuilt && bytes.isDirect() && checked.info().sourceCompression() == CompressionType.NONE
+                ? MemoryRecords.readableRecords(ByteBuffer.wrap(Utils.toArray(bytes)))
+                : checked.records();
     }
 
     private void requireSizes(MemoryRecords records, int maxMessageSize) {

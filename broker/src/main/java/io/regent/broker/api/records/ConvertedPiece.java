@@ -1,19 +1,18 @@
 package io.regent.broker.api.records;
 
+import com.google.common.collect.Iterators;
 import io.regent.broker.log.batch.StoredRecords;
 import io.regent.broker.log.batch.UnreadableRecords;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
 import org.apache.kafka.common.record.CompressionType;
 import org.apache.kafka.common.record.FileLogInputStream.FileChannelRecordBatch;
 import org.apache.kafka.common.record.FileRecords;
-import org.apache.kafka.common.record.MemoryRecords;
-import org.apache.kafka.common.record.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.Record;
 import org.apache.kafka.common.record.RecordBatch;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.CloseableIterator;
 
@@ -33,10 +32,12 @@ record ConvertedPiece(ByteBuffer bytes, int records, int endPosition) {
          *
          * @param position of the first batch in the segment's file
          * @throws UnsupportedCompressionTypeException if the piece would begin with a batch in zstd
-         * @throws org.apache.kafka.common.KafkaException if the file was closed or truncated
+         * @throws KafkaException if the file was closed or truncated
          */
         ConvertedPiece convert(int position, int minBytes) {
-            ByteBufferOutputStream out = new ByteBufferOutputStream(Math.min(minBytes, stored.sizeInBytes()));
+            // The stream grows in steps of a tenth, so it begins with room for the batch that passes the minimum.
+            int usualBytes = Math.min(minBytes, stored.sizeInBytes());
+            ByteBufferOutputStream out = new ByteBufferOutputStream(usualBytes + usualBytes / 2);
             int records = 0;
             int end = position;
             for (FileChannelRecordBatch batch : stored.batchesFrom(position)) {
@@ -54,8 +55,8 @@ record ConvertedPiece(ByteBuffer bytes, int records, int endPosition) {
                     throw new UnsupportedCompressionTypeException(
                             "Message format " + format + " does not support zstd");
                 }
+                out.ensureRemaining(batch.sizeInBytes());
                 if (batch.magic() <= format) {
-                    out.ensureRemaining(batch.sizeInBytes());
                     batch.writeTo(out.buffer());
                 } else if (!batch.isControlBatch()) {
                     records += convert(batch, out);
@@ -70,35 +71,17 @@ record ConvertedPiece(ByteBuffer bytes, int records, int endPosition) {
 
         /** Record by record, since a batch may be a thousand times as large once it is decompressed. */
         private int convert(RecordBatch batch, ByteBufferOutputStream out) {
-            MemoryRecordsBuilder builder = null;
             try (CloseableIterator<Record> records = StoredRecords.of(batch)) {
-                while (records.hasNext()) {
-                    Record record = records.next();
-                    // Old clients skip earlier records only inside a compressed message.
-                    if (batch.isCompressed() || record.offset() >= fetchOffset) {
-                        builder = builder == null ? builderFor(batch, record.offset()) : builder;
-                        builder.appendWithOffset(record.offset(), record.timestamp(), record.key(), record.value());
-                    }
-                }
+                OldFormatWriter writer = new OldFormatWriter(format, batch.timestampType());
+                return batch.isCompressed()
+                        ? writer.writeCompressed(records, batch.compressionType(), out)
+                        // Old clients skip earlier records only inside a compressed message.
+                        : writer.write(Iterators.filter(records, record -> record.offset() >= fetchOffset), out);
+            } catch (IOException e) {
+                throw new KafkaException("Cannot compress the converted records", e);
             } catch (OutOfMemoryError e) {
                 throw UnreadableRecords.tooLargeForMemory(e);
             }
-            if (builder == null) {
-                return 0;
-            }
-            out.write(builder.build().buffer());
-            return builder.numRecords();
-        }
-
-        private MemoryRecordsBuilder builderFor(RecordBatch batch, long firstOffset) {
-            boolean appendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
-            return MemoryRecords.builder(
-                    ByteBuffer.allocate(batch.sizeInBytes()),
-                    format,
-                    Compression.of(batch.compressionType()).build(),
-                    batch.timestampType(),
-                    firstOffset,
-                    appendTime ? batch.maxTimestamp() : RecordBatch.NO_TIMESTAMP);
         }
     }
 

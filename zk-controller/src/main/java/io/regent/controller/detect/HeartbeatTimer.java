@@ -35,6 +35,10 @@ final class HeartbeatTimer {
     private long roundMs;
     private long dueMs = Long.MIN_VALUE;
     private Future<?> next;
+    private boolean isResting;
+
+    /** Whether the next tick would only look for the responses to a round that began with nothing else to do. */
+    private boolean awaitsOnlyResponses;
 
     HeartbeatTimer(EventLoop loop, long timeoutMs, Task task) {
         this.loop = loop;
@@ -52,10 +56,22 @@ final class HeartbeatTimer {
 
     /** Ends the rest before the next round, because something has happened. It does nothing before {@link #start}. */
     void wake() {
+        isResting = false;
+        awaitsOnlyResponses = false;
         long soonMs = SocketPeerWatch.nowMs(loop) + intervalMs;
         if (dueMs > soonMs) {
             next.cancel(false);
             tickAt(soonMs);
+        }
+    }
+
+    /** All peers have responded, so an uneventful round needs no second tick. */
+    void allResponded() {
+        if (awaitsOnlyResponses) {
+            awaitsOnlyResponses = false;
+            isResting = true;
+            next.cancel(false);
+            tickAt(roundMs + restMs);
         }
     }
 
@@ -71,6 +87,8 @@ final class HeartbeatTimer {
                 roundMs = nowMs;
             }
             boolean mayRest = task.tick(nowMs, roundMs, pauses.isLate(nowMs - dueMs));
+            awaitsOnlyResponses = isResting && !mayRest;
+            isResting = mayRest;
             tickAt(mayRest ? roundMs + restMs : Math.min(nowMs + intervalMs, roundMs + restMs));
         } catch (Throwable e) {
             failure.completeExceptionally(e);

@@ -78,6 +78,9 @@ final class PeerConnections {
 
         void reported(PeerWatch.Report report);
 
+        /** The peer has responded to a heartbeat. */
+        void responded();
+
         /** The peer has stopped responding, or responds again. */
         void silenceChanged(int brokerId, boolean isSilent);
     }

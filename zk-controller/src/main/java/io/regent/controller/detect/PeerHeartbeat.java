@@ -41,6 +41,9 @@ final class PeerHeartbeat {
 
         /** The peer has responded to a heartbeat that was sent after this roll call began. */
         void answered(long rollCall);
+
+        /** The peer has responded on the first connection. */
+        void responded();
     }
 
     /**
@@ -136,6 +139,7 @@ final class PeerHeartbeat {
             if (made == watched) {
                 roundTripMs = OptionalLong.of(SocketPeerWatch.nowMs(loop) - sentMs);
                 answerRollCall();
+                listener.responded();
             }
         });
         if (presumedDead

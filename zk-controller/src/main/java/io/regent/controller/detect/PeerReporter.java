@@ -76,6 +76,11 @@ final class PeerReporter implements PeerHeartbeat.Listener {
     }
 
     @Override
+    public void responded() {
+        listener.responded();
+    }
+
+    @Override
     public void respondsAgain() {
         if (isSilent) {
             isSilent = false;

@@ -139,7 +139,6 @@ public final class SocketPeerWatch implements PeerWatch {
         for (PeerConnections peer : connections.values()) {
             peer.delayedSinceMs(nowMs).ifPresent(sinceMs -> distant.responseIsDelayed(sinceMs, nowMs, sweepPauseMs));
         }
-        boolean areSettled = true;
         for (PeerConnections peer : connections.values()) {
             int id = peer.peer().id();
             boolean allowsSlowStart = !distant.isEmpty() && !startedLongBeforeThisNode(peer.peer());
@@ -148,11 +147,19 @@ public final class SocketPeerWatch implements PeerWatch {
             peer.heartbeat().ifPresent(each -> each.tick(tick));
             noteMissing(peer, nowMs);
             contacts.put(id, peer.state(nowMs));
-            areSettled &= peer.heartbeat().map(PeerHeartbeat::isSettled).orElse(true);
         }
         reportSilence(nowMs);
         measure(nowMs, resumed);
-        return areSettled;
+        return areSettled();
+    }
+
+    private boolean areSettled() {
+        for (PeerConnections peer : connections.values()) {
+            if (!peer.heartbeat().map(PeerHeartbeat::isSettled).orElse(true)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
@@ -333,6 +340,13 @@ public final class SocketPeerWatch implements PeerWatch {
         @Override
         public void connectFailed(int brokerId) {
             publishState(brokerId);
+        }
+
+        @Override
+        public void responded() {
+            if (areSettled()) {
+                timer.allResponded();
+            }
         }
 
         @Override

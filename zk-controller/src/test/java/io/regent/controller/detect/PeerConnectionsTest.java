@@ -142,6 +142,9 @@ class PeerConnectionsTest {
 
     private final class RecordedReports implements PeerConnections.Listener {
         @Override
+        public void responded() {}
+
+        @Override
         public void connected(int brokerId) {}
 
         @Override

@@ -120,6 +120,9 @@ class SecondConnectionsTest {
 
     private final class RecordedSilence implements PeerHeartbeat.Listener {
         @Override
+        public void responded() {}
+
+        @Override
         public void hangs(String evidence) {}
 
         @Override

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.testkit.RegentCluster;
 import io.regent.testkit.RegentExtension;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -23,6 +25,7 @@ import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -61,6 +64,61 @@ class ClientQuotaRequestsTest {
         alter(app, "producer_byte_rate", null);
         alter(app, "request_percentage", null);
         assertThat(all()).doesNotContainKey(app);
+    }
+
+    @Test
+    void eachFilterFindsItsEntities() throws Exception {
+        ClientQuotaEntity user = new ClientQuotaEntity(Map.of("user", "a/b"));
+        ClientQuotaEntity client = new ClientQuotaEntity(Map.of("client-id", "c d"));
+        ClientQuotaEntity both = new ClientQuotaEntity(Map.of("user", "a/b", "client-id", "c d"));
+        ClientQuotaEntity anyUser = new ClientQuotaEntity(Collections.singletonMap("user", null));
+        ClientQuotaEntity address = new ClientQuotaEntity(Map.of("ip", "127.0.0.8"));
+        for (ClientQuotaEntity entity : List.of(user, client, both, anyUser)) {
+            alter(entity, "consumer_byte_rate", 1e9);
+        }
+        alter(address, "connection_creation_rate", 5.0);
+        var ofUser = ClientQuotaFilterComponent.ofEntity("user", "a/b");
+        var ofClient = ClientQuotaFilterComponent.ofEntity("client-id", "c d");
+
+        assertThat(found(true, ofUser)).containsExactly(user);
+        assertThat(found(true, ofClient)).containsExactly(client);
+        assertThat(found(true, ofUser, ofClient)).containsExactly(both);
+        assertThat(found(false, ofUser)).containsExactlyInAnyOrder(user, both);
+        assertThat(found(false, ofClient)).containsExactlyInAnyOrder(client, both);
+        assertThat(found(true, ClientQuotaFilterComponent.ofDefaultEntity("user")))
+                .containsExactly(anyUser);
+        assertThat(found(true, ClientQuotaFilterComponent.ofEntityType("user"), ofClient))
+                .containsExactly(both);
+        assertThat(found(true, ClientQuotaFilterComponent.ofEntity("ip", "127.0.0.8")))
+                .containsExactly(address);
+        for (String unknown : List.of("unknown", "", "..", "<default>")) {
+            assertThat(found(true, ClientQuotaFilterComponent.ofEntity("user", unknown)))
+                    .isEmpty();
+        }
+        alter(anyUser, "consumer_byte_rate", null);
+    }
+
+    private static Set<ClientQuotaEntity> found(boolean strict, ClientQuotaFilterComponent... components)
+            throws Exception {
+        ClientQuotaFilter filter = strict
+                ? ClientQuotaFilter.containsOnly(List.of(components))
+                : ClientQuotaFilter.contains(List.of(components));
+        return admin.describeClientQuotas(filter).entities().get().keySet();
+    }
+
+    @Test
+    void eachNamedUserGetsItsOwnCredentialsOrError() throws Exception {
+        ScramCredentialInfo info = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+        scram(new UserScramCredentialUpsertion("CN=carol/ops", info, "secret"));
+
+        var described = admin.describeUserScramCredentials(List.of("..", "CN=carol/ops", ""));
+
+        assertThat(described.description("CN=carol/ops").get().credentialInfos())
+                .containsExactly(info);
+        for (String unknown : List.of("..", "")) {
+            assertThatThrownBy(() -> described.description(unknown).get())
+                    .hasCauseInstanceOf(ResourceNotFoundException.class);
+        }
     }
 
     @Test

@@ -104,6 +104,29 @@ class ConfigRequestsTest {
     }
 
     @Test
+    void aDescriptionDependsNeitherOnEarlierOnesNorOnFormerValues() throws Exception {
+        String key = "log.cleaner.backoff.ms";
+        for (String value : List.of("20000", "30000")) {
+            alter(BROKER, op(key, OpType.SET, value));
+            Awaitility.await()
+                    .atMost(1, TimeUnit.MINUTES)
+                    .until(() -> describe(BROKER).get(key).value().equals(value));
+
+            ConfigEntry brief = admin.describeConfigs(List.of(BROKER))
+                    .all()
+                    .get()
+                    .get(BROKER)
+                    .get(key);
+            assertThat(brief.synonyms()).isEmpty();
+            assertThat(brief.documentation()).isNull();
+            ConfigEntry full = describe(BROKER).get(key);
+            assertThat(full.synonyms().getFirst().value()).isEqualTo(value);
+            assertThat(full.documentation()).isNotBlank();
+        }
+        alter(BROKER, op(key, OpType.DELETE, null));
+    }
+
+    @Test
     void aThrottleIsDescribedAndRemoved() throws Exception {
         alter(BROKER, op("leader.replication.throttled.rate", OpType.SET, "1000"));
         Awaitility.await().until(() -> describe(BROKER).get("leader.replication.throttled.rate") != null);

@@ -1,6 +1,7 @@
 package io.regent.broker.config;
 
 import io.regent.metadata.znode.ConfigZnode.EntityType;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,9 @@ import java.util.function.UnaryOperator;
 public interface ConfigStore {
     /** The overrides by key; empty for an unknown entity. */
     CompletableFuture<Map<String, String>> read(EntityType type, String name);
+
+    /** The overrides of these entities, by name. It fails as a whole if one of them cannot be read. */
+    CompletableFuture<SortedMap<String, Map<String, String>>> read(EntityType type, List<String> names);
 
     /**
      * All entities of a type with their overrides. For users this includes their clients, as

@@ -1,7 +1,9 @@
 package io.regent.broker.metadata;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -51,9 +53,8 @@ public final class DoubtfulLeaders {
     public CompletableFuture<Void> awaitFailover(Supplier<Collection<String>> topics) {
         return await(
                 now -> topics.get().stream()
-                        .map(now::topic)
-                        .flatMap(Optional::stream)
-                        .flatMap(TopicMetadata::partitions),
+                        .mapMulti((name, partitions) ->
+                                now.topic(name).ifPresent(topic -> topic.forEachPartition(partitions))),
                 patienceMs);
     }
 
@@ -73,10 +74,19 @@ public final class DoubtfulLeaders {
     }
 
     private boolean isMoving(MetadataSnapshot now, Function<MetadataSnapshot, Stream<PartitionMetadata>> partitions) {
+        // Thousands of partitions have only a few leaders.
+        Set<Integer> sound = new HashSet<>();
         return partitions
                 .apply(now)
-                .filter(PartitionMetadata::hasLeader)
-                .anyMatch(partition -> mayHaveJustDied.test(partition.leader()) || awaitsSuccessor(now, partition));
+                .filter(partition -> partition.hasLeader() && !sound.contains(partition.leader()))
+                .anyMatch(partition -> {
+                    int leader = partition.leader();
+                    boolean isDoubtful = mayHaveJustDied.test(leader) || awaitsSuccessor(now, partition);
+                    if (!isDoubtful && now.isAlive(leader)) {
+                        sound.add(leader);
+                    }
+                    return isDoubtful;
+                });
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.regent.broker.metadata;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -38,13 +39,16 @@ public final class MetadataResponses {
 
     /** The topic, or empty when the snapshot does not know it. */
     public Optional<MetadataResponseTopic> topic(String name) {
-        return snapshot.topic(name)
-                .map(topic -> new MetadataResponseTopic()
-                        .setErrorCode(Errors.NONE.code())
-                        .setName(name)
-                        .setTopicId(topic.id())
-                        .setIsInternal(Topic.isInternal(name))
-                        .setPartitions(topic.partitions().map(this::partition).toList()));
+        return snapshot.topic(name).map(topic -> {
+            List<MetadataResponsePartition> partitions = new ArrayList<>(topic.partitionCount());
+            topic.forEachPartition(each -> partitions.add(partition(each)));
+            return new MetadataResponseTopic()
+                    .setErrorCode(Errors.NONE.code())
+                    .setName(name)
+                    .setTopicId(topic.id())
+                    .setIsInternal(Topic.isInternal(name))
+                    .setPartitions(partitions);
+        });
     }
 
     private MetadataResponsePartition partition(PartitionMetadata partition) {

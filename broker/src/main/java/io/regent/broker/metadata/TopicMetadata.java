@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -94,6 +95,15 @@ public final class TopicMetadata {
     /** The partitions in the order of their numbers. */
     public Stream<PartitionMetadata> partitions() {
         return Arrays.stream(byNumber).filter(Objects::nonNull);
+    }
+
+    /** Visits the same partitions as {@link #partitions}, without the cost of a stream for each topic of a response. */
+    void forEachPartition(Consumer<PartitionMetadata> visitor) {
+        for (PartitionMetadata partition : byNumber) {
+            if (partition != null) {
+                visitor.accept(partition);
+            }
+        }
     }
 
     PartitionMetadata[] copyForUpdate(int highestNumber) {

@@ -20,8 +20,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * and resumed when a thread has taken a request. Each connection is parked at most once at a time. Any thread may call
  * it; it never blocks.
  *
- * <p>Quick requests are Produce requests of up to 256 KiB, Fetch requests of up to 16 KiB, and heartbeats. One that has
- * waited 10 ms goes to a handler thread, so that more cores are used.
+ * <p>Quick requests are Produce requests of up to 256 KiB, Fetch requests of up to 16 KiB, heartbeats, and requests of
+ * up to 512 bytes for metadata or settings. One that has waited 10 ms goes to a handler thread, so that more cores are
+ * used.
  */
 final class RequestDispatcher {
 
@@ -33,6 +34,9 @@ final class RequestDispatcher {
 
     /** The size limit for other quick requests, which is enough for about 500 partitions. */
     private static final int MAX_QUICK_BYTES = 16 * 1024;
+
+    /** The size limit for {@linkplain RequestHandler#isBrief brief} requests, whose responses are far larger. */
+    private static final int MAX_BRIEF_BYTES = 512;
 
     /** If a request takes longer than this, the connection's next request goes to a handler thread. */
     private static final long MAX_QUICK_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -89,8 +93,11 @@ final class RequestDispatcher {
 
     private boolean isQuick(Exchange exchange) {
         ApiKeys key = exchange.apiKey();
-        return handler.isQuick(key)
-                && exchange.frameBytes() <= (key == ApiKeys.PRODUCE ? MAX_QUICK_PRODUCE_BYTES : MAX_QUICK_BYTES)
+        int bytes = exchange.frameBytes();
+        boolean isSmall = handler.isQuick(key)
+                ? bytes <= (key == ApiKeys.PRODUCE ? MAX_QUICK_PRODUCE_BYTES : MAX_QUICK_BYTES)
+                : bytes <= MAX_BRIEF_BYTES && handler.isBrief(key);
+        return isSmall
                 && traffic != TrafficClass.BULK
                 && exchange.connection().peer().wasQuick()
                 && exchange.connection().loop().takesJobs();

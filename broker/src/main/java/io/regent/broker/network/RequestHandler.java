@@ -3,6 +3,7 @@ package io.regent.broker.network;
 import io.regent.broker.protocol.Kafka4Api;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.feature.Features;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersionCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -31,15 +32,24 @@ public interface RequestHandler {
         return false;
     }
 
+    /**
+     * Whether the smallest requests of this type only read memory or pass a question on. They are handled like quick
+     * ones, but use no disk, so no threads are added when they take long.
+     */
+    default boolean isBrief(ApiKeys key) {
+        return false;
+    }
+
     /** What an ApiVersions request gets before a SASL login, when no request is handled yet. */
     default ApiVersionsResponse apiVersions() {
-        return versionsOf(ApiKeys.zkBrokerApis());
+        return versionsOf(ApiKeys.zkBrokerApis()).get();
     }
 
     /**
-     * Lists the stable versions of these api keys. It lists no features (KIP-584), since only KRaft clusters have them.
+     * Creates responses that list the stable versions of these api keys. They share that list, which must not be
+     * changed. They list no features (KIP-584), since only KRaft clusters have them.
      */
-    static ApiVersionsResponse versionsOf(Set<ApiKeys> served) {
+    static Supplier<ApiVersionsResponse> versionsOf(Set<ApiKeys> served) {
         ApiVersionCollection versions = new ApiVersionCollection();
         for (ApiKeys key : ApiKeys.values()) {
             if (served.contains(key) && Kafka4Api.forId(key.id).isEmpty()) {
@@ -51,7 +61,7 @@ public interface RequestHandler {
                 versions.add(api.versions());
             }
         }
-        return new ApiVersionsResponse.Builder()
+        return () -> new ApiVersionsResponse.Builder()
                 .setApiVersions(versions)
                 .setSupportedFeatures(Features.emptySupportedFeatures())
                 .setFinalizedFeatures(Map.of())

@@ -38,7 +38,7 @@ class CachedHeartbeatTest {
         handled.incrementAndGet();
         gate.acquireUninterruptibly();
         gate.release();
-        request.reply(RequestHandler.versionsOf(ApiKeys.zkBrokerApis()));
+        request.reply(RequestHandler.versionsOf(ApiKeys.zkBrokerApis()).get());
     }
 
     @BeforeEach

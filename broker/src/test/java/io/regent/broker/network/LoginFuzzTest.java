@@ -121,7 +121,8 @@ class LoginFuzzTest {
                 .credentialCache
                 .cache("SCRAM-SHA-256", ScramCredential.class)
                 .put("alice", new ScramCredential(new byte[16], new byte[32], new byte[32], 4096));
-        ApiVersionsResponse versions = RequestHandler.versionsOf(ApiKeys.zkBrokerApis());
+        ApiVersionsResponse versions =
+                RequestHandler.versionsOf(ApiKeys.zkBrokerApis()).get();
         return new SaslServers(
                 listener,
                 SASL_PLAINTEXT,

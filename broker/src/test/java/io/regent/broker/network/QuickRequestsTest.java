@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -27,14 +28,18 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Produce requests that are handled on the thread that has read them, from pooled memory. */
@@ -83,6 +88,39 @@ class QuickRequestsTest {
 
     private static void acknowledge(Request request) {
         request.reply(new ProduceResponse(new ProduceResponseData()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, true", "600, false"})
+    void onlyAVerySmallBriefRequestMayRunOnTheNetworkThread(int nameLength, boolean runsThere) throws Exception {
+        List<String> threads = new CopyOnWriteArrayList<>();
+        RequestHandler handler = new RequestHandler() {
+            @Override
+            public void handle(Request request) {
+                threads.add(Thread.currentThread().getName());
+                request.reply(new MetadataResponse(
+                        new MetadataResponseData(), request.header().apiVersion()));
+            }
+
+            @Override
+            public boolean isBrief(ApiKeys key) {
+                return key == ApiKeys.METADATA;
+            }
+        };
+        var request = new MetadataRequest.Builder(List.of("t".repeat(nameLength)), false).build();
+        try (TestServer server =
+                        new TestServer(TestServer.transports().iterator().next(), handler, ONE_LOOP);
+                TestClient client = server.connect()) {
+            // On a busy machine, single requests are passed on because they or their predecessors were slow.
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        client.call(request, 1);
+                        return threads.size() >= 20
+                                && threads.stream().anyMatch(name -> name.startsWith("network-")) == runsThere;
+                    });
+        }
     }
 
     @ParameterizedTest

@@ -119,6 +119,7 @@ final class ConfigWorkloads {
         Connection connection = broker.connect();
         connection.call(quotas(Broker.numbered("client-", broker.scaled(100)), "100000000"));
         return connection.repeating(new DescribeClientQuotasRequestData()
+                .setStrict(!clients.isEmpty())
                 .setComponents(clients.stream()
                         .map(client ->
                                 new ComponentData().setEntityType("client-id").setMatch(client))

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,6 @@ import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
  * <p>Any request thread may call it; each entity is altered on its own and gets its own error.
  */
 public record ClientQuotasHandler(ConfigStore store) {
-    private static final List<EntityType> TYPES = List.of(EntityType.USERS, EntityType.CLIENTS, EntityType.IPS);
     /** How far a value may be from an integer and still be accepted as one, as in Kafka. */
     private static final double EPSILON = 1e-6;
 
@@ -49,12 +49,15 @@ public record ClientQuotasHandler(ConfigStore store) {
     private void describe(Request request) {
         QuotaFilter filter =
                 new QuotaFilter(request.body(DescribeClientQuotasRequest.class).data());
-        List<CompletableFuture<SortedMap<String, Map<String, String>>>> reads =
-                TYPES.stream().map(store::all).toList();
+        Optional<QuotaEntityNames.ConfigEntity> only = filter.onlyEntity();
+        List<EntityType> types = filter.storedTypes();
+        List<CompletableFuture<SortedMap<String, Map<String, String>>>> reads = only.isPresent()
+                ? List.of(store.read(only.get().type(), List.of(only.get().name())))
+                : types.stream().map(store::all).toList();
         Responses.sendWhenDone(CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new)), request, done -> {
             List<DescribeClientQuotasResponseData.EntryData> entries = new ArrayList<>();
-            for (int i = 0; i < TYPES.size(); i++) {
-                EntityType type = TYPES.get(i);
+            for (int i = 0; i < types.size(); i++) {
+                EntityType type = types.get(i);
                 reads.get(i).join().forEach((name, config) -> {
                     QuotaEntityNames.ConfigEntity stored = new QuotaEntityNames.ConfigEntity(type, name);
                     Map<String, Double> quotas = quotas(stored.definitions(), config);

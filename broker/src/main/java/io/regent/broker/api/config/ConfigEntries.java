@@ -1,5 +1,6 @@
 package io.regent.broker.api.config;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.regent.broker.config.ConfigLayers;
 import io.regent.broker.config.DynamicConfig;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
@@ -31,16 +34,36 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  * Builds the entries of DescribeConfigs responses: each key with its value, the value's source, and its synonyms, the
  * values that would apply without it (KIP-226).
  *
- * <p>Any thread may call it. Values of passwords and of unknown keys are never shown.
+ * <p>Any thread may call it. Values of passwords and of unknown keys are never shown. The entries may be shared, and
+ * must not be changed.
  */
 public final class ConfigEntries {
     /** The source of a value that is set for a group. The enum of Kafka 3.9 lacks it. */
     private static final byte GROUP_CONFIG = 8;
 
+    private static final List<ConfigKey> TOPIC_KEYS = new TreeMap<>(LogConfig.configKeys())
+            .values().stream().filter(key -> !key.internalConfig).toList();
+
     private final DynamicConfig config;
     private final DynamicKeys keys;
     private final TopicConfigs topics;
     private final GroupSettings groups;
+    private volatile Derived derived;
+
+    /** What follows from one state of the broker's configuration. Each part is computed when it is first needed. */
+    private final class Derived {
+        private final ConfigLayers layers;
+        private final Map<String, List<DescribeConfigsSynonym>> synonyms = new ConcurrentHashMap<>();
+        private final Supplier<List<DescribeConfigsResourceResult>> inForce = Suppliers.memoize(() -> inForce(this));
+
+        Derived(ConfigLayers layers) {
+            this.layers = layers;
+        }
+
+        List<DescribeConfigsSynonym> synonymsOf(String brokerKey) {
+            return synonyms.computeIfAbsent(brokerKey, key -> brokerSynonyms(layers, key));
+        }
+    }
 
     public ConfigEntries(DynamicConfig config, TopicConfigs topics, GroupSettings groups) {
         this.config = config;
@@ -49,22 +72,27 @@ public final class ConfigEntries {
         this.groups = groups;
     }
 
-    /** All keys of a topic with these overrides, by name. */
-    List<DescribeConfigsResourceResult> ofTopic(Map<String, String> overrides) {
-        LogConfig resolved = topics.resolve(overrides);
+    @SuppressWarnings("ReferenceEquality") // Each change of the configuration creates new layers.
+    private Derived current() {
         ConfigLayers layers = config.layers();
-        Map<String, DescribeConfigsResourceResult> entries = new TreeMap<>();
-        Map<String, ?> values = resolved.values();
-        LogConfig.configKeys().forEach((name, key) -> {
-            if (!key.internalConfig) {
-                entries.put(name, topicEntry(layers, key, values.get(name), overrides.containsKey(name)));
-            }
-        });
-        return new ArrayList<>(entries.values());
+        Derived last = derived;
+        if (last == null || last.layers != layers) {
+            last = new Derived(layers);
+            derived = last;
+        }
+        return last;
     }
 
-    private DescribeConfigsResourceResult topicEntry(
-            ConfigLayers layers, ConfigKey key, Object value, boolean overridden) {
+    /** All keys of a topic with these overrides, by name. */
+    List<DescribeConfigsResourceResult> ofTopic(Map<String, String> overrides) {
+        Map<String, ?> values = topics.resolve(overrides);
+        Derived broker = current();
+        return TOPIC_KEYS.stream()
+                .map(key -> topicEntry(broker, key, values.get(key.name), overrides.containsKey(key.name)))
+                .toList();
+    }
+
+    private DescribeConfigsResourceResult topicEntry(Derived broker, ConfigKey key, Object value, boolean overridden) {
         List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
         String text = shown(value, Optional.of(key.type));
         if (overridden) {
@@ -72,7 +100,7 @@ public final class ConfigEntries {
         }
         String brokerKey = ServerTopicConfigSynonyms.TOPIC_CONFIG_SYNONYMS.get(key.name);
         if (brokerKey != null) {
-            synonyms.addAll(brokerSynonyms(layers, brokerKey));
+            synonyms.addAll(broker.synonymsOf(brokerKey));
         }
         return entry(key.name, text, Optional.of(key.type), synonyms)
                 .setReadOnly(false)
@@ -114,23 +142,25 @@ public final class ConfigEntries {
                     .setValue(text)
                     .setSource(GROUP_CONFIG));
         }
-        synonyms.addAll(brokerSynonyms(config.layers(), groups.brokerKey(key.name)));
+        synonyms.addAll(current().synonymsOf(groups.brokerKey(key.name)));
         return entry(key.name, text, Optional.of(key.type), synonyms).setDocumentation(key.documentation);
     }
 
     /** All keys of this broker, by name. */
     List<DescribeConfigsResourceResult> ofBroker() {
-        ConfigLayers layers = config.layers();
+        return withRefused(current().inForce.get(), UnappliedSetting.Scope.BROKER, ConfigSource.DYNAMIC_BROKER_CONFIG);
+    }
+
+    private List<DescribeConfigsResourceResult> inForce(Derived broker) {
+        ConfigLayers layers = broker.layers;
         Collection<String> names = new TreeSet<>(layers.effective().originals().keySet());
         keys.shown().forEach(key -> names.add(key.name));
         Map<String, Object> values = new HashMap<>(layers.effective().originals());
         values.putAll(layers.effective().nonInternalValues());
         GroupKeys.NEWER_DEFAULTS.forEach(values::putIfAbsent);
-        List<DescribeConfigsResourceResult> inForce = names.stream()
-                .map(name ->
-                        brokerEntry(name, brokerValue(layers, name, values.get(name)), brokerSynonyms(layers, name)))
+        return names.stream()
+                .map(name -> brokerEntry(name, brokerValue(layers, name, values.get(name)), broker.synonymsOf(name)))
                 .toList();
-        return withRefused(inForce, UnappliedSetting.Scope.BROKER, ConfigSource.DYNAMIC_BROKER_CONFIG);
     }
 
     /**
@@ -139,9 +169,13 @@ public final class ConfigEntries {
      */
     private List<DescribeConfigsResourceResult> withRefused(
             List<DescribeConfigsResourceResult> inForce, UnappliedSetting.Scope scope, ConfigSource source) {
+        Map<String, String> refused = config.refusedValues(scope);
+        if (refused.isEmpty()) {
+            return inForce;
+        }
         Map<String, DescribeConfigsResourceResult> entries =
                 new TreeMap<>(Maps.uniqueIndex(inForce, DescribeConfigsResourceResult::name));
-        config.refusedValues(scope).forEach((name, stored) -> {
+        refused.forEach((name, stored) -> {
             List<DescribeConfigsSynonym> synonyms = new ArrayList<>(
                     entries.containsKey(name) ? entries.get(name).synonyms() : List.of());
             if (synonyms.isEmpty() || synonyms.getFirst().source() != source.id()) {

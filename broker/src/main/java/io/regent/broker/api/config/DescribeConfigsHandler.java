@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -48,9 +49,13 @@ public record DescribeConfigsHandler(
                 new SharedEntries<>(overrides -> trimmed(entries.ofTopic(overrides), data));
         SharedEntries<DescribeConfigsResourceResult> ofGroups =
                 new SharedEntries<>(overrides -> trimmed(entries.ofGroup(overrides), data));
+        JointRead topics = new JointRead(store, EntityType.TOPICS);
+        Function<DescribeConfigsResource, CompletableFuture<List<DescribeConfigsResourceResult>>> entriesOf =
+                resource -> entries(resource, data, topics, ofTopics, ofGroups);
         List<CompletableFuture<DescribeConfigsResult>> results = data.resources().stream()
-                .map(resource -> describe(resource, data, request.access(), ofTopics, ofGroups))
+                .map(resource -> describe(resource, request.access(), entriesOf))
                 .toList();
+        topics.start();
         Responses.sendWhenDone(
                 CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)),
                 request,
@@ -59,12 +64,10 @@ public record DescribeConfigsHandler(
                                 results.stream().map(CompletableFuture::join).toList())));
     }
 
-    private CompletableFuture<DescribeConfigsResult> describe(
+    private static CompletableFuture<DescribeConfigsResult> describe(
             DescribeConfigsResource resource,
-            DescribeConfigsRequestData request,
             Access access,
-            SharedEntries<DescribeConfigsResourceResult> ofTopics,
-            SharedEntries<DescribeConfigsResourceResult> ofGroups) {
+            Function<DescribeConfigsResource, CompletableFuture<List<DescribeConfigsResourceResult>>> entriesOf) {
         CompletableFuture<List<DescribeConfigsResourceResult>> described;
         try {
             ConfigRights.require(
@@ -72,7 +75,7 @@ public record DescribeConfigsHandler(
                     AclOperation.DESCRIBE_CONFIGS,
                     ResourceKind.of(resource.resourceType()),
                     resource.resourceName());
-            described = entries(resource, request, ofTopics, ofGroups);
+            described = entriesOf.apply(resource);
         } catch (ApiException refused) {
             described = CompletableFuture.failedFuture(refused);
         }
@@ -86,12 +89,13 @@ public record DescribeConfigsHandler(
     private CompletableFuture<List<DescribeConfigsResourceResult>> entries(
             DescribeConfigsResource resource,
             DescribeConfigsRequestData request,
+            JointRead topics,
             SharedEntries<DescribeConfigsResourceResult> ofTopics,
             SharedEntries<DescribeConfigsResourceResult> ofGroups) {
         String name = resource.resourceName();
         ResourceKind type = ResourceKind.of(resource.resourceType());
         return switch (type) {
-            case TOPIC -> overridesOf(name).thenApply(ofTopics::of);
+            case TOPIC -> overridesOf(name, topics).thenApply(ofTopics::of);
             case GROUP -> overridesOfGroup(name).thenApply(ofGroups::of);
             case BROKER -> CompletableFuture.completedFuture(trimmed(ofBroker(name), request));
             case BROKER_LOGGER -> CompletableFuture.completedFuture(trimmed(ofLoggers(name), request));
@@ -99,10 +103,10 @@ public record DescribeConfigsHandler(
         };
     }
 
-    private CompletableFuture<Map<String, String>> overridesOf(String name) {
+    private CompletableFuture<Map<String, String>> overridesOf(String name, JointRead topics) {
         Topic.validate(name);
         metadata.requireTopic(name);
-        return store.read(EntityType.TOPICS, name);
+        return topics.of(name);
     }
 
     /** As in Kafka, the group need not exist. */
@@ -143,18 +147,20 @@ public record DescribeConfigsHandler(
                 : all.stream().filter(entry -> keys.contains(entry.name())).toList();
     }
 
-    /** Removes from the entries what the request does not ask for, and returns them. */
+    /** Copies the entries without what the request does not ask for. */
     private static List<DescribeConfigsResourceResult> trimmed(
             List<DescribeConfigsResourceResult> all, DescribeConfigsRequestData request) {
-        for (DescribeConfigsResourceResult entry : all) {
-            if (!request.includeSynonyms()) {
-                entry.setSynonyms(List.of());
-            }
-            if (!request.includeDocumentation()) {
-                entry.setDocumentation(null);
-            }
-        }
-        return all;
+        return all.stream()
+                .map(entry -> new DescribeConfigsResourceResult()
+                        .setName(entry.name())
+                        .setValue(entry.value())
+                        .setReadOnly(entry.readOnly())
+                        .setConfigSource(entry.configSource())
+                        .setIsSensitive(entry.isSensitive())
+                        .setConfigType(entry.configType())
+                        .setSynonyms(request.includeSynonyms() ? entry.synonyms() : List.of())
+                        .setDocumentation(request.includeDocumentation() ? entry.documentation() : null))
+                .toList();
     }
 
     private static DescribeConfigsResult erroneous(Throwable failure) {

@@ -15,6 +15,8 @@ import org.apache.kafka.server.config.QuotaConfigs;
 /** Converts between quota entities of requests and the names of their znodes under {@code /config}. Pure functions. */
 final class QuotaEntityNames {
     private static final String CLIENTS = "/clients/";
+    private static final ConfigDef OF_IPS = QuotaConfigs.ipConfigs();
+    private static final ConfigDef OF_USERS_AND_CLIENTS = QuotaConfigs.userAndClientQuotaConfigs();
 
     private QuotaEntityNames() {}
 
@@ -22,7 +24,7 @@ final class QuotaEntityNames {
     record ConfigEntity(EntityType type, String name) {
         /** The quotas that such an entity can have. */
         ConfigDef definitions() {
-            return type == EntityType.IPS ? QuotaConfigs.ipConfigs() : QuotaConfigs.userAndClientQuotaConfigs();
+            return type == EntityType.IPS ? OF_IPS : OF_USERS_AND_CLIENTS;
         }
 
         /** The entity as in requests: its names by their types; null stands for the default. */

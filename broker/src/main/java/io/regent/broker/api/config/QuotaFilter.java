@@ -1,8 +1,11 @@
 package io.regent.broker.api.config;
 
+import io.regent.broker.api.config.QuotaEntityNames.ConfigEntity;
+import io.regent.metadata.znode.ConfigZnode.EntityType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -51,6 +54,37 @@ final class QuotaFilter {
         if (!valid) {
             throw new InvalidRequestException("Match type " + component.matchType() + " is unknown, or needs a name");
         }
+    }
+
+    /** The only entity that can match, if the filter names one. */
+    Optional<ConfigEntity> onlyEntity() {
+        Map<String, String> entity = new HashMap<>();
+        for (ComponentData component : components.values()) {
+            boolean isExact = component.matchType() == DescribeClientQuotasRequest.MATCH_TYPE_EXACT;
+            if (component.matchType() == DescribeClientQuotasRequest.MATCH_TYPE_SPECIFIED
+                    || (isExact && component.match().isEmpty())) {
+                return Optional.empty();
+            }
+            entity.put(component.entityType(), isExact ? component.match() : null);
+        }
+        // Addresses are left to a search, because tools store them with and without percent-encoding.
+        return strict && !entity.isEmpty() && !entity.containsKey(ClientQuotaEntity.IP)
+                ? Optional.of(QuotaEntityNames.configEntity(entity))
+                : Optional.empty();
+    }
+
+    /** The types under which matching entities can be stored. The clients of a user are stored under the user. */
+    List<EntityType> storedTypes() {
+        if (components.containsKey(ClientQuotaEntity.IP)) {
+            return List.of(EntityType.IPS);
+        }
+        if (components.containsKey(ClientQuotaEntity.USER)) {
+            return List.of(EntityType.USERS);
+        }
+        if (components.containsKey(ClientQuotaEntity.CLIENT_ID)) {
+            return strict ? List.of(EntityType.CLIENTS) : List.of(EntityType.USERS, EntityType.CLIENTS);
+        }
+        return List.of(EntityType.USERS, EntityType.CLIENTS, EntityType.IPS);
     }
 
     /** Whether an entity matches. A strict filter excludes entities with types that it does not name. */

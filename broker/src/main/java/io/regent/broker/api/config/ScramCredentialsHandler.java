@@ -60,7 +60,13 @@ public record ScramCredentialsHandler(ConfigStore store) {
         List<UserName> requested = Objects.requireNonNullElse(data.users(), List.of());
         data.setUsers(requested);
         Rule.onCluster(AclOperation.DESCRIBE).check(request);
-        Responses.sendWhenDone(store.all(EntityType.USERS), request, all -> {
+        List<String> names = requested.stream()
+                .map(user -> Sanitizer.sanitize(user.name()))
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .toList();
+        var stored = requested.isEmpty() ? store.all(EntityType.USERS) : store.read(EntityType.USERS, names);
+        Responses.sendWhenDone(stored, request, all -> {
             Map<String, List<CredentialInfo>> found = new TreeMap<>();
             all.forEach((name, config) -> {
                 List<CredentialInfo> infos = infos(config);

@@ -27,9 +27,9 @@ import org.apache.kafka.storage.internals.log.LogConfig;
  */
 public record TopicConfigs(Supplier<LogManagerSettings> settings, Supplier<CompletableFuture<TieringSupport>> survey) {
 
-    /** @throws ConfigException when an override is not valid */
-    public LogConfig resolve(Map<String, String> overrides) {
-        return settings.get().topicConfig(Utils.mkProperties(overrides));
+    /** The parsed value of each key for a topic with these overrides. */
+    Map<String, Object> resolve(Map<String, String> overrides) {
+        return settings.get().topicValues(Utils.mkProperties(overrides));
     }
 
     /** What the checks of these overrides need to know. The brokers are asked only if a topic is tiered. */

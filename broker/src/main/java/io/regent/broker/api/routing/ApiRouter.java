@@ -29,10 +29,21 @@ public final class ApiRouter implements RequestHandler {
     private static final Set<ApiKeys> REPEATED_WITHOUT_RESPONSE =
             Set.of(ApiKeys.LEADER_AND_ISR, ApiKeys.UPDATE_METADATA, ApiKeys.STOP_REPLICA, ApiKeys.WRITE_TXN_MARKERS);
 
+    /** ApiVersions is not among them, because its response shows that a handler thread is free. */
+    private static final Set<ApiKeys> BRIEF = Set.of(
+            ApiKeys.METADATA,
+            ApiKeys.DESCRIBE_CLUSTER,
+            ApiKeys.DESCRIBE_CONFIGS,
+            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
+            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+            ApiKeys.LIST_PARTITION_REASSIGNMENTS);
+
     private final Map<ApiKeys, RequestHandler> handlers;
+    private final Supplier<ApiVersionsResponse> versions;
 
     private ApiRouter(Map<ApiKeys, RequestHandler> handlers) {
         this.handlers = handlers;
+        this.versions = RequestHandler.versionsOf(handlers.keySet());
     }
 
     public static Builder builder() {
@@ -41,7 +52,12 @@ public final class ApiRouter implements RequestHandler {
 
     @Override
     public ApiVersionsResponse apiVersions() {
-        return RequestHandler.versionsOf(handlers.keySet());
+        return versions.get();
+    }
+
+    @Override
+    public boolean isBrief(ApiKeys key) {
+        return BRIEF.contains(key);
     }
 
     @Override

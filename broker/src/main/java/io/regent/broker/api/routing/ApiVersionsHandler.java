@@ -31,7 +31,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>Immutable; any thread may call it.
  */
 final class ApiVersionsHandler implements RequestHandler {
-    private final Set<ApiKeys> served;
+    private final Supplier<ApiVersionsResponse> versions;
     private final FeatureGate features;
     private final Supplier<HealthReport> health;
     private final Supplier<ClientReport> clients;
@@ -47,7 +47,7 @@ final class ApiVersionsHandler implements RequestHandler {
         this.health = health;
         this.clients = clients;
         this.features = features;
-        this.served = Set.copyOf(served);
+        this.versions = RequestHandler.versionsOf(served);
     }
 
     @Override
@@ -60,7 +60,7 @@ final class ApiVersionsHandler implements RequestHandler {
             String reason = "client software name or version is empty or has characters that are not allowed";
             request.reply(body.getErrorResponse(new InvalidRequestException(reason)));
         } else {
-            ApiVersionsResponse response = RequestHandler.versionsOf(served);
+            ApiVersionsResponse response = versions.get();
             features.describeIn(response.data(), body.version());
             if (HealthReport.isWantedBy(body)) {
                 health.get().addTo(response.data(), request.access());

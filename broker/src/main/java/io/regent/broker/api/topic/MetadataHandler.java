@@ -9,9 +9,11 @@ import io.regent.broker.metadata.DoubtfulLeaders;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataResponses;
 import io.regent.broker.metadata.MetadataSnapshot;
+import io.regent.broker.metadata.TopicMetadata;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
+import io.regent.common.Blocking;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -53,6 +55,9 @@ public final class MetadataHandler {
     private static final short FIRST_WITH_TOPIC_IDS = 12;
     private static final short LAST_WITH_CLUSTER_OPERATIONS = 10;
 
+    /** Describing more partitions would delay the other connections of a network thread by a millisecond or more. */
+    private static final int MAX_QUICK_PARTITIONS = 2_000;
+
     private final String clusterId;
     private final MetadataCache metadata;
     private final LocalController controller;
@@ -86,12 +91,26 @@ public final class MetadataHandler {
     private void metadata(Request request) {
         MetadataRequest body = request.body(MetadataRequest.class);
         checkTopics(body);
+        if (isLarge(body, metadata.current())) {
+            Blocking.begins();
+        }
         Responses.sendWhenDone(
                 awaitAnnounced(body)
                         .thenCompose(announced -> leaders.awaitFailover(() -> names(body, metadata.current())))
                         .thenCompose(settled -> responseTo(request, body)),
                 request,
                 done -> done);
+    }
+
+    private static boolean isLarge(MetadataRequest body, MetadataSnapshot now) {
+        return now.partitionCount() > MAX_QUICK_PARTITIONS
+                && (body.isAllTopics()
+                        || names(body, now).stream()
+                                        .mapToLong(name -> now.topic(name)
+                                                .map(TopicMetadata::partitionCount)
+                                                .orElse(0))
+                                        .sum()
+                                > MAX_QUICK_PARTITIONS);
     }
 
     private CompletableFuture<Void> awaitAnnounced(MetadataRequest body) {

@@ -35,6 +35,11 @@ final class EntityConfigCache {
         /** The names of the entities that it needs now; empty for all. */
         Optional<Set<String>> names();
 
+        /** Whether {@link #names} includes this entity. A listener with many names knows that without listing them. */
+        default boolean needs(String name) {
+            return names().map(names -> names.contains(name)).orElse(true);
+        }
+
         /** Applies an entity's new configuration. May be called again with the same one. */
         void configured(String name, Map<String, String> overrides);
 
@@ -89,7 +94,7 @@ final class EntityConfigCache {
         String prefix = type.parent().substring(ConfigZnode.ROOT.length() + 1) + "/";
         if (entity.startsWith(prefix)) {
             String name = entity.substring(prefix.length());
-            if (listener.names().map(names -> names.contains(name)).orElse(true)) {
+            if (listener.needs(name)) {
                 read(Set.of(name));
             }
         }
@@ -165,7 +170,9 @@ final class EntityConfigCache {
                 }
             });
             // Entities that are not needed any more are not read again.
-            listener.names().ifPresent(missing::retainAll);
+            if (!missing.isEmpty()) {
+                listener.names().ifPresent(missing::retainAll);
+            }
             due.addAll(missing);
             names.forEach(absent::remove);
             absent.addAll(missing);

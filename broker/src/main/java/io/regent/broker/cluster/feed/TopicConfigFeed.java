@@ -219,6 +219,13 @@ public final class TopicConfigFeed implements EntityConfigCache.Listener {
                         .collect(Collectors.toSet()));
     }
 
+    @Override
+    public boolean needs(String topic) {
+        return logs.hasLogOf(topic)
+                || logs.tiered().stream()
+                        .anyMatch(partition -> partition.topic().equals(topic));
+    }
+
     /** Returns the overrides for the logs, and remembers for {@link #critical} which of them they will refuse. */
     private Properties noted(String topic, Map<String, String> overrides) {
         List<UnappliedSetting> found = UnappliedSetting.ofTopic(Maps.filterKeys(overrides, SafeValues::isCritical));

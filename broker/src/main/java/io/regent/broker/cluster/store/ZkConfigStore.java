@@ -4,6 +4,7 @@ import io.regent.broker.config.ConfigStore;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
 import io.regent.zk.client.ZkUnreachableException;
 import io.regent.zk.cluster.EntityConfigs;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,11 @@ public record ZkConfigStore(EntityConfigs configs, Executor executor) implements
     @Override
     public CompletableFuture<Map<String, String>> read(EntityType type, String name) {
         return translate(configs.read(type, name));
+    }
+
+    @Override
+    public CompletableFuture<SortedMap<String, Map<String, String>>> read(EntityType type, List<String> names) {
+        return translate(configs.read(type, names));
     }
 
     @Override

@@ -56,6 +56,11 @@ public final class EntityConfigs {
                 handle -> handle.read(ConfigZnode.path(type, name)).thenApply(ClusterZnodes::config));
     }
 
+    /** The overrides of these entities, by name. They are read in batches. */
+    public CompletableFuture<SortedMap<String, Map<String, String>>> read(EntityType type, List<String> names) {
+        return RetriedCall.call(session, handle -> readAll(handle, type, names));
+    }
+
     /**
      * The overrides of all entities of a type, by name. For users this includes their clients, as
      * {@code USER/clients/CLIENT}.

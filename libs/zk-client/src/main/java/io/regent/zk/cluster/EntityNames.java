@@ -7,6 +7,7 @@ import io.regent.zk.client.ZkHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * Lists the entities that have configuration overrides in ZooKeeper.
@@ -25,15 +26,24 @@ public final class EntityNames {
     }
 
     private static CompletableFuture<List<String>> withClients(ZkHandle handle, List<String> users, int maxInFlight) {
-        return Calls.pipeline(
-                        users, maxInFlight, user -> handle.children(ConfigZnode.path(EntityType.USERS, user) + CLIENTS))
-                .thenApply(clients -> {
-                    List<String> all = new ArrayList<>(users);
-                    for (int i = 0; i < users.size(); i++) {
-                        String prefix = users.get(i) + CLIENTS + "/";
-                        clients.get(i).forEach(client -> all.add(prefix + client));
-                    }
-                    return all;
-                });
+        List<String> parents = users.stream()
+                .map(user -> ConfigZnode.path(EntityType.USERS, user) + CLIENTS)
+                .toList();
+        // Few users have clients. Reading their parents in batches costs far less than listing each.
+        return Calls.readAll(handle, parents, maxInFlight).thenCompose(found -> {
+            List<Integer> owners = IntStream.range(0, users.size())
+                    .filter(index -> found.get(index).isPresent())
+                    .boxed()
+                    .toList();
+            return Calls.pipeline(owners, maxInFlight, index -> handle.children(parents.get(index)))
+                    .thenApply(clients -> {
+                        List<String> all = new ArrayList<>(users);
+                        for (int i = 0; i < owners.size(); i++) {
+                            String prefix = users.get(owners.get(i)) + CLIENTS + "/";
+                            clients.get(i).forEach(client -> all.add(prefix + client));
+                        }
+                        return all;
+                    });
+        });
     }
 }

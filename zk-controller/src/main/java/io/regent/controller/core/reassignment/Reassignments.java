@@ -14,6 +14,7 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
+import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -61,10 +62,11 @@ public record Reassignments(ControllerSettings settings, Term term) {
                 running.put(partition, assignment);
             }
         };
-        request.partitions()
-                .ifPresentOrElse(
-                        named -> named.forEach(list),
-                        () -> PartitionSet.ofAll(now).forEach(list));
+        request.partitions().ifPresentOrElse(named -> named.forEach(list), () -> {
+            PartitionSet.Builder candidates = PartitionSet.builder();
+            now.topics().stream().filter(TopicImage::isReassigning).forEach(candidates::addAll);
+            candidates.build().forEach(list);
+        });
         return new DecisionBuilder(now, term).build(new ControllerResponse.ReassignmentsListed(running));
     }
 

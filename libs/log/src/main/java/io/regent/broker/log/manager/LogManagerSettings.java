@@ -2,10 +2,13 @@ package io.regent.broker.log.manager;
 
 import io.regent.broker.log.directory.LogDirList;
 import java.io.File;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.coordinator.transaction.TransactionLogConfigs;
 import org.apache.kafka.coordinator.transaction.TransactionStateManagerConfigs;
 import org.apache.kafka.server.config.ServerConfigs;
@@ -93,9 +96,16 @@ public record LogManagerSettings(
                 cleaner);
     }
 
-    /** A topic's configuration: its own settings over the broker's defaults. */
-    public LogConfig topicConfig(Properties overrides) {
-        return LogConfig.fromProps(defaultLogConfig.originals(), TopicOverrides.usable(overrides, Optional.empty()));
+    /** The parsed values of a topic: its own settings over the broker's defaults, which are not parsed again. */
+    public Map<String, Object> topicValues(Properties overrides) {
+        Map<String, Object> values = new HashMap<>(defaultLogConfig.values());
+        TopicOverrides.usable(overrides, Optional.empty()).forEach((name, value) -> {
+            ConfigDef.ConfigKey key = LogConfig.configKeys().get(name.toString());
+            if (key != null) {
+                values.put(key.name, ConfigDef.parseType(key.name, value, key.type));
+            }
+        });
+        return values;
     }
 
     private static int threadsPerDir(AbstractConfig config, int minDefault) {

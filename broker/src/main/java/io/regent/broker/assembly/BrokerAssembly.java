@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 
 /**
  * Starts the parts of a broker in their order. The other classes of this package assemble them. Each step takes what it
@@ -99,6 +100,8 @@ public final class BrokerAssembly {
         CompletableFuture<ClusterConnection> connecting = connectToZooKeeper();
         CompletableFuture<InitialState> reading = readCluster(connecting);
         Policies policies = loadPlugins();
+        // The first meter would create this pool with two threads, which wake each other for each tick of each meter.
+        var _ = KafkaYammerMetrics.defaultRegistry().newScheduledThreadPool(1, "meter-tick");
         NetworkAssembly network = NetworkAssembly.createServer(config, parts);
         Storage storage = Storage.lock(config, parts, clock, timeOfDay);
         Metrics sensors = openSensors();

@@ -16,7 +16,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,8 +47,6 @@ final class BrokerCommand implements Runnable {
     /** Returns when the broker has stopped. */
     static void serve(Path file, Map<String, String> overrides, PrintWriter out) {
         Probes probes = Probes.start("The node is starting: it waits for ZooKeeper, or loads its logs");
-        // The meters would create this pool with two threads, which wake each other for each tick of each meter.
-        var _ = KafkaYammerMetrics.defaultRegistry().newScheduledThreadPool(1, "meter-tick");
         BrokerServer server = System.getenv(Container.ROOT_VARIABLE) == null
                 ? start(file, overrides)
                 : startInContainer(file, overrides);

@@ -97,6 +97,13 @@ class CompareIT {
             assertThat(system.get("storedRecords").asLong()).isPositive();
         });
         assertThat(workload.at("/ratios/cpuMicros").asDouble()).isPositive();
+        assertThat(workload.get("comparisons"))
+                .filteredOn(ratio -> ratio.get("figure").asText().equals("cpuMicros"))
+                .hasSize(2)
+                .allSatisfy(ratio -> assertThat(ratio.get("median").asDouble())
+                        .isBetween(
+                                ratio.get("lowerQuartile").asDouble(),
+                                ratio.get("upperQuartile").asDouble()));
         assertThat(temporary).isEmptyDirectory();
     }
 

@@ -72,9 +72,9 @@ public final class KRaftLauncher implements NodeLauncher {
         return new KRaftLauncher(libraries, BrokerJvm.withBothCompilers(jvm));
     }
 
-    /** A launcher whose nodes have the heap and the collector of Kafka's own scripts. */
-    public KRaftLauncher withKafkasOwnJvm() {
-        return new KRaftLauncher(libraries, BrokerJvm.KAFKAS_OWN);
+    /** A launcher whose nodes have these options of the JVM instead. */
+    public KRaftLauncher withJvm(List<String> options) {
+        return new KRaftLauncher(libraries, options);
     }
 
     /** The command that formats a node's log directories, which has to run before the node's first start. */

@@ -34,6 +34,11 @@ public record Ratio(double median, double lowerQuartile, double upperQuartile, d
         return figure > 0 && Double.isFinite(figure);
     }
 
+    /** The heading of a table that has the {@link #text} of this system's ratios to the system of each column. */
+    public static String heading(String system) {
+        return "Ratios, above 1 if " + system + " is better: median (quartiles)";
+    }
+
     /** The median with its quartiles: {@code 1.65 (1.58 to 1.71)}. */
     public String text() {
         return String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", median, lowerQuartile, upperQuartile);

@@ -67,6 +67,11 @@ public final class Rounds {
         return now.compilerNanos() > 0 && now.since(start).compilerPercent() < WARM_PERCENT;
     }
 
+    /** Returns the even number of rounds, at least two, in which a party has the load for about this time. */
+    public static int filling(Duration time, Duration slice) {
+        return 2 * Math.max(1, Math.round(time.toMillis() / (2f * slice.toMillis())));
+    }
+
     /**
      * Gives each party one slice in each round, and returns the slices by the party's name. The order reverses from
      * round to round, so an even number of rounds favours nobody.

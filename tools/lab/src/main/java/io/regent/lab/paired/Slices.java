@@ -20,7 +20,8 @@ public record Slices(List<Slice> rounds) {
                 values(figure), other.values(figure), figure.applyAsDouble(sum()) / figure.applyAsDouble(other.sum()));
     }
 
-    private List<Double> values(ToDoubleFunction<Slice> figure) {
+    /** Returns a figure of each round. */
+    public List<Double> values(ToDoubleFunction<Slice> figure) {
         return rounds.stream().map(figure::applyAsDouble).toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.lab.traffic;
 
 import io.regent.admin.common.CommandFailure;
+import io.regent.lab.paired.Servers;
 import io.regent.local.node.NodeLauncher;
 import io.regent.local.node.RegentLauncher;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ record OtherRegent(Path script) implements NodeLauncher {
 
     /** @throws CommandFailure when the directory is neither a package nor a clone */
     static OtherRegent in(Path home) {
-        Path script = home.toAbsolutePath().resolve("bin/regent");
+        Path script = home.toAbsolutePath().normalize().resolve("bin/regent");
         if (!Files.isExecutable(script)) {
             throw new CommandFailure("there is no bin/regent in " + home);
         }
@@ -35,6 +36,7 @@ record OtherRegent(Path script) implements NodeLauncher {
 
     @Override
     public List<String> brokerCommand(Path properties) {
-        return List.of(script.toString(), "broker", properties.toAbsolutePath().toString());
+        String options = System.getenv().getOrDefault("REGENT_JVM_OPTS", "") + " " + Servers.JVM_OPTION;
+        return List.of("env", "REGENT_JVM_OPTS=" + options, script.toString(), "broker", properties.toAbsolutePath().toString());
     }
 }

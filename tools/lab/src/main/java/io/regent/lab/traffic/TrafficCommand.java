@@ -16,6 +16,7 @@ import io.regent.lab.drill.system.KafkaMode;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.KafkaJars;
 import io.regent.lab.node.KafkaLauncher;
+import io.regent.lab.paired.Servers;
 import io.regent.lab.report.Invocation;
 import io.regent.lab.report.Report;
 import io.regent.lab.report.ReportFiles;
@@ -35,11 +36,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.KafkaException;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,13 +46,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code regent compare traffic}: starts a cluster of each system, and measures them in turns. */
+/** {@code regent compare traffic}: starts a cluster of each system, and moves a load between them. */
 @Command(
         name = "traffic",
         description = {
             "Measure how fast brokers serve producers, consumers, transactions and offset commits.",
-            "Each system runs its own cluster, with the JVM flags of its start script. The systems take"
-                    + " turns, so that changes in the machine's speed affect all of them equally. Records have 1,000 bytes, and are written with"
+            "Each system runs its own cluster, with the JVM flags of its start script. All clusters run at once, and the load"
+                    + " moves between them in slices of 300 ms, so that changes in the machine's speed affect all of them equally. Records have 1,000 bytes, and are written with"
                     + " acks=all to six partitions that have a replica on each broker.",
             "Kafka's Java clients need more CPU time than the brokers. To see what requests cost the brokers, use --workload."
         })
@@ -92,7 +91,7 @@ public final class TrafficCommand implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "N|TIME",
             description =
-                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload, this is the longest warm-up of three brokers (default: 6m). A single"
+                    "Unmeasured warm-up rounds, in which the JVMs compile their code (default: 3). With --workload, this is the longest warm-up for each system with three brokers (default: 6m). A single"
                             + " broker gets a third of that time."
                             + UnitOptions.SECONDS_HELP)
     private Optional<String> warmUp = Optional.empty();
@@ -102,7 +101,7 @@ public final class TrafficCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = UnitOptions.SecondsConverter.class,
             description =
-                    "How long each figure is measured in a round (default: 2s; with one workload 10s, with several 3s)."
+                    "How long each figure of each system is measured in a round (default: 2s; with one workload 10s, with several 3s)."
                             + UnitOptions.SECONDS_HELP)
     private Optional<Duration> measuring = Optional.empty();
 
@@ -163,7 +162,7 @@ public final class TrafficCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         measuring.ifPresent(given -> requireWithin("--seconds", given, Duration.ofSeconds(1), MAX_MEASURING));
         if (spec.commandLine().getParseResult().hasMatchedOption("--workload")) {
             refuse("cannot be used with --workload", "--rounds", "--brokers", "--scraped");
@@ -198,7 +197,7 @@ public final class TrafficCommand implements Callable<Integer> {
                 only.contains(Measured.kafka) ? Optional.of(systems.getLast().name()) : Optional.empty();
         if (measuresKRaft()) {
             var kraft = (DrilledSystem.Quorum) DrilledSystem.kafka(KafkaMode.kraft, kraftHome, "--kraft-home", out);
-            systems.add(new DrilledSystem.Quorum(kraft.name(), kraft.launcher().withKafkasOwnJvm()));
+            systems.add(new DrilledSystem.Quorum(kraft.name(), kraft.launcher().withJvm(measurable(BrokerJvm.KAFKAS_OWN))));
             kafka = kafka.or(() -> Optional.of(systems.getLast().name()));
         }
         var plan = new WorkloadComparison.Plan(
@@ -242,7 +241,7 @@ public final class TrafficCommand implements Callable<Integer> {
         }
     }
 
-    private void compareWithJavaClients() throws InterruptedException {
+    private void compareWithJavaClients() {
         requireWithin("--rounds", rounds, 1, MAX_ROUNDS);
         requireWithin("--warm-up", warmUpRounds(), 0, MAX_ROUNDS);
         requireWithin("--brokers", brokers, 1, MAX_BROKERS);
@@ -277,9 +276,9 @@ public final class TrafficCommand implements Callable<Integer> {
     private List<DrilledSystem> systems(PrintWriter out) {
         List<DrilledSystem> systems = new ArrayList<>();
         if (only.contains(Measured.regent)) {
-            systems.add(new OnZooKeeper("Regent", new RegentLauncher(BrokerJvm.regentsOwn())));
+            systems.add(new OnZooKeeper("Regent", new RegentLauncher(measurable(BrokerJvm.regentsOwn()))));
         }
-        regentHomes.stream().map(OtherRegent::in).forEach(other -> systems.add(new OnZooKeeper(other.name(), other)));
+        regentHomes.stream().map(OtherRegent::in).distinct().forEach(other -> systems.add(new OnZooKeeper(other.name(), other)));
         if (only.contains(Measured.kafka)) {
             KafkaLauncher kafka = kafka(out);
             systems.add(new OnZooKeeper("Kafka " + kafka.version(), kafka));
@@ -290,30 +289,20 @@ public final class TrafficCommand implements Callable<Integer> {
     }
 
     private KafkaLauncher kafka(PrintWriter out) {
-        return new KafkaLauncher(kafkaHome == null ? KafkaJars.fetched(out) : kafkaHome, BrokerJvm.KAFKAS_OWN);
+        return new KafkaLauncher(kafkaHome == null ? KafkaJars.fetched(out) : kafkaHome, measurable(BrokerJvm.KAFKAS_OWN));
     }
 
-    private Report measure(Map<String, OwnCluster> clusters, PrintWriter out) throws InterruptedException {
-        SequencedMap<String, List<Map<TrafficFigure, Long>>> measured = new LinkedHashMap<>();
+    private static List<String> measurable(List<String> jvm) {
+        return Stream.concat(jvm.stream(), Stream.of(Servers.JVM_OPTION)).toList();
+    }
+
+    private Report measure(Map<String, OwnCluster> clusters, PrintWriter out) {
+        TrafficReport report = new TrafficReport();
         for (int round = 1 - warmUpRounds(); round <= rounds; round++) {
             out.println(round < 1 ? "Warming up" : "Round " + round + " of " + rounds);
-            for (var system : clusters.entrySet()) {
-                Map<TrafficFigure, Long> figures = measureOnce(system.getKey(), system.getValue());
-                if (round >= 1) {
-                    measured.computeIfAbsent(system.getKey(), name -> new ArrayList<>())
-                            .add(figures);
-                }
-            }
+            TrafficRound.measure(
+                    clusters, measuring.orElse(Duration.ofSeconds(2)), round < 1 ? new TrafficReport() : report);
         }
-        return TrafficReport.of(measured);
-    }
-
-    private Map<TrafficFigure, Long> measureOnce(String name, OwnCluster cluster) throws InterruptedException {
-        try (TrafficRound round =
-                new TrafficRound(cluster.clients(), cluster::brokersCpuMs, measuring.orElse(Duration.ofSeconds(2)))) {
-            return round.measure(brokers);
-        } catch (ExecutionException | KafkaException e) {
-            throw new CommandFailure("a client of " + name + " failed: " + e.getMessage(), e);
-        }
+        return report.whole();
     }
 }

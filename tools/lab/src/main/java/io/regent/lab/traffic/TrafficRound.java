@@ -1,196 +1,108 @@
 package io.regent.lab.traffic;
 
 import io.regent.admin.common.CommandFailure;
-import io.regent.lab.node.KafkaClients;
+import io.regent.lab.drill.system.OwnCluster;
+import io.regent.lab.paired.Party;
+import io.regent.lab.paired.Rounds;
+import io.regent.lab.paired.Slice;
+import io.regent.lab.paired.Slices;
 import java.time.Duration;
-import java.util.EnumMap;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongBiFunction;
+import org.HdrHistogram.Histogram;
+import org.apache.kafka.common.KafkaException;
 
-/**
- * Measures each {@link TrafficFigure} once, with Kafka's Java clients, on a topic that {@link #close} deletes. One
- * thread.
- */
-final class TrafficRound implements AutoCloseable {
-    private static final int PARTITIONS = 6;
-    private static final byte[] VALUE = new byte[1_000];
-    private static final Duration TRANSACTION = Duration.ofMillis(100);
-    private static final Duration POLL_TIMEOUT = Duration.ofMinutes(1);
+/** Measures each {@link TrafficFigure} of all systems in paired slices, each system on a new topic. One thread. */
+final class TrafficRound {
+    private final Map<String, OwnCluster> clusters;
+    private final Duration time;
+    private final TrafficReport report;
+    private final Map<String, ClientLoad> loads = new LinkedHashMap<>();
 
-    /** The buffer is small enough that a transaction's commit does not wait long for the records before it. */
-    private static final int PRODUCER_BUFFER_BYTES = 2 << 20;
-
-    private final KafkaClients clients;
-    private final LongSupplier brokersCpuMs;
-    private final Duration duration;
-    private final String topic = "traffic-" + UUID.randomUUID();
-    private final Admin admin;
-
-    /**
-     * @param brokersCpuMs reads the processor time that the brokers have used so far
-     * @param duration for how long each figure is measured
-     */
-    TrafficRound(KafkaClients clients, LongSupplier brokersCpuMs, Duration duration) {
-        this.clients = clients;
-        this.brokersCpuMs = brokersCpuMs;
-        this.duration = duration;
-        this.admin = clients.admin(Map.of());
+    private TrafficRound(Map<String, OwnCluster> clusters, Duration time, TrafficReport report) {
+        this.clusters = clusters;
+        this.time = time;
+        this.report = report;
     }
 
-    /** Measures the figures, omitting those that the brokers do not support. */
-    Map<TrafficFigure, Long> measure(int replicas) throws ExecutionException, InterruptedException {
-        admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) replicas)))
-                .all()
-                .get();
-        Map<TrafficFigure, Long> figures = new EnumMap<>(TrafficFigure.class);
-        try (var producer = producer(Map.of());
-                var consumer = consumer()) {
-            // The clients connect, and find the leaders and the coordinator, before the measurement starts.
-            for (int partition = 0; partition < PARTITIONS; partition++) {
-                producer.send(new ProducerRecord<>(topic, partition, null, VALUE))
-                        .get();
-            }
-            consume(consumer, PARTITIONS);
-            consumer.commitSync();
-
-            long startCpuMs = brokersCpuMs.getAsLong();
-            long startNanos = System.nanoTime();
-            long records = produce(producer, duration);
-            figures.put(TrafficFigure.PRODUCE, perSecond(records, startNanos));
-            figures.put(TrafficFigure.PRODUCE_CPU, cpuMsPerMillion(records, startCpuMs));
-            startCpuMs = brokersCpuMs.getAsLong();
-            startNanos = System.nanoTime();
-            consume(consumer, records);
-            figures.put(TrafficFigure.CONSUME, perSecond(records, startNanos));
-            figures.put(TrafficFigure.CONSUME_CPU, cpuMsPerMillion(records, startCpuMs));
-
-            long[] micros = microsOfEach(() -> {
-                var _ = producer.send(new ProducerRecord<>(topic, 0, null, VALUE));
-                consume(consumer, 1);
-            });
-            figures.put(TrafficFigure.MEDIAN_LATENCY, micros[micros.length / 2]);
-            figures.put(TrafficFigure.P99_LATENCY, micros[micros.length * 99 / 100]);
-
-            startNanos = System.nanoTime();
-            figures.put(TrafficFigure.COMMITS, perSecond(microsOfEach(consumer::commitSync).length, startNanos));
-        }
-        if (hasTransactions()) {
-            figures.put(TrafficFigure.TRANSACTIONS, produceInTransactions());
-        }
-        return figures;
-    }
-
-    private boolean hasTransactions() throws ExecutionException, InterruptedException {
+    /** @param time for how long each figure of each system is measured */
+    static void measure(Map<String, OwnCluster> clusters, Duration time, TrafficReport report) {
+        TrafficRound round = new TrafficRound(clusters, time, report);
         try {
-            admin.listTransactions().all().get();
-            return true;
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof UnsupportedVersionException) {
-                return false;
-            }
-            throw e;
+            round.measure();
+        } finally {
+            round.loads.values().forEach(ClientLoad::close);
         }
     }
 
-    private long produceInTransactions() throws ExecutionException {
-        try (var producer = producer(Map.of("transactional.id", topic))) {
-            producer.initTransactions();
-            long records = 0;
-            long startNanos = System.nanoTime();
-            while (System.nanoTime() - startNanos < duration.toNanos()) {
-                producer.beginTransaction();
-                records += produce(producer, TRANSACTION);
-                producer.commitTransaction();
-            }
-            return perSecond(records, startNanos);
-        }
+    private void measure() {
+        clusters.forEach((system, cluster) -> {
+            loads.put(system, new ClientLoad(cluster.clients()));
+            with(system, load -> load.connect(cluster.brokerPids().size()));
+        });
+        List<String> all = List.copyOf(loads.keySet());
+        Map<String, Slices> produced = run(all, (system, slice) -> loads.get(system).produce(slice));
+        note(produced, TrafficFigure.PRODUCE, Slice::perSecond);
+        note(produced, TrafficFigure.PRODUCE_CPU, TrafficRound::cpuMsPerMillion);
+
+        Map<String, Slices> consumed = run(all, (system, slice) -> loads.get(system).consume(slice));
+        note(consumed, TrafficFigure.CONSUME, Slice::perSecond);
+        note(consumed, TrafficFigure.CONSUME_CPU, TrafficRound::cpuMsPerMillion);
+
+        all.forEach(system -> with(system, ClientLoad::catchUp));
+        var _ = run(all, this::roundTrips);
+        note(run(all, (system, slice) -> loads.get(system).commit(slice)), TrafficFigure.COMMITS, Slice::perSecond);
+
+        List<String> transactional =
+                all.stream().filter(system -> loads.get(system).hasTransactions()).toList();
+        note(
+                run(transactional, (system, slice) -> loads.get(system).produceInTransactions(slice)),
+                TrafficFigure.TRANSACTIONS,
+                Slice::perSecond);
     }
 
-    /** Writes as fast as the brokers accept records, and returns the number of records when all are acknowledged. */
-    private long produce(Producer<byte[], byte[]> producer, Duration time) throws ExecutionException {
-        AtomicReference<Exception> failure = new AtomicReference<>();
-        long records = 0;
-        for (long startNanos = System.nanoTime(); System.nanoTime() - startNanos < time.toNanos(); records++) {
-            var _ = producer.send(
-                    new ProducerRecord<>(topic, VALUE), (written, error) -> failure.compareAndSet(null, error));
-        }
-        producer.flush();
-        if (failure.get() != null) {
-            throw new ExecutionException(failure.get());
-        }
+    private long roundTrips(String system, Duration slice) {
+        Histogram micros = new Histogram(3);
+        long records = loads.get(system).roundTrips(slice, micros);
+        report.add(system, TrafficFigure.MEDIAN_LATENCY, List.of((double) micros.getValueAtPercentile(50)));
+        report.add(system, TrafficFigure.P99_LATENCY, List.of((double) micros.getValueAtPercentile(99)));
         return records;
     }
 
-    private static void consume(Consumer<byte[], byte[]> consumer, long records) {
-        for (long left = records; left > 0; ) {
-            int read = consumer.poll(POLL_TIMEOUT).count();
-            if (read == 0) {
-                throw new CommandFailure(left + " records did not arrive within " + POLL_TIMEOUT.toSeconds() + " s");
-            }
-            left -= read;
+    private static double cpuMsPerMillion(Slice slice) {
+        return 1_000 * slice.cpuMicros();
+    }
+
+    private Map<String, Slices> run(List<String> systems, ToLongBiFunction<String, Duration> load) {
+        List<Party> parties = systems.stream()
+                .map(system -> Party.of(system, clusters.get(system).brokerPids(), slice -> {
+                    try {
+                        return load.applyAsLong(system, slice);
+                    } catch (KafkaException e) {
+                        throw failure(system, e);
+                    }
+                }))
+                .toList();
+        return Rounds.measure(parties, Rounds.filling(time, Rounds.SLICE), Rounds.SLICE);
+    }
+
+    private void with(String system, Consumer<ClientLoad> action) {
+        try {
+            action.accept(loads.get(system));
+        } catch (KafkaException e) {
+            throw failure(system, e);
         }
     }
 
-    /**
-     * Repeats an action for the round's duration. Returns the sorted durations of the runs, of which there is at least
-     * one.
-     */
-    private long[] microsOfEach(Runnable action) {
-        LongStream.Builder micros = LongStream.builder();
-        long startNanos = System.nanoTime();
-        do {
-            long beforeNanos = System.nanoTime();
-            action.run();
-            micros.add(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - beforeNanos));
-        } while (System.nanoTime() - startNanos < duration.toNanos());
-        return micros.build().sorted().toArray();
+    private static CommandFailure failure(String system, KafkaException cause) {
+        return new CommandFailure("a client of " + system + " failed: " + cause.getMessage(), cause);
     }
 
-    private long cpuMsPerMillion(long records, long startCpuMs) {
-        return Math.round((brokersCpuMs.getAsLong() - startCpuMs) * 1e6 / records);
-    }
-
-    private static long perSecond(long count, long startNanos) {
-        return Math.round(count * 1e9 / (System.nanoTime() - startNanos));
-    }
-
-    private Producer<byte[], byte[]> producer(Map<String, Object> more) {
-        Map<String, Object> settings = new HashMap<>(more);
-        settings.put("buffer.memory", PRODUCER_BUFFER_BYTES);
-        return clients.producer(settings, new ByteArraySerializer());
-    }
-
-    private Consumer<byte[], byte[]> consumer() {
-        var consumer = clients.consumer(
-                Map.of("group.id", topic, "enable.auto.commit", "false", "auto.offset.reset", "earliest"),
-                new ByteArrayDeserializer());
-        consumer.assign(IntStream.range(0, PARTITIONS)
-                .mapToObj(partition -> new TopicPartition(topic, partition))
-                .toList());
-        return consumer;
-    }
-
-    @Override
-    public void close() throws ExecutionException, InterruptedException {
-        try (admin) {
-            admin.deleteTopics(List.of(topic)).all().get();
-        }
+    private void note(Map<String, Slices> measured, TrafficFigure figure, ToDoubleFunction<Slice> value) {
+        measured.forEach((system, slices) -> report.add(system, figure, slices.values(value)));
     }
 }

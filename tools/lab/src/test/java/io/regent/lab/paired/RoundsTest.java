@@ -57,6 +57,13 @@ class RoundsTest {
     }
 
     @Test
+    void aTimeIsFilledWithAnEvenNumberOfRounds() {
+        assertThat(List.of(0, 1, 3, 10))
+                .map(seconds -> Rounds.filling(Duration.ofSeconds(seconds), Rounds.SLICE))
+                .containsExactly(2, 4, 10, 34);
+    }
+
+    @Test
     void workThatIsDeferredIntoTheSliceOfAnotherPartyIsChargedToItsOwner() {
         FakeSystem deferring = new FakeSystem("a");
         FakeSystem other = new FakeSystem("b") {

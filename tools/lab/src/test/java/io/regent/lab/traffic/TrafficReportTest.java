@@ -1,33 +1,39 @@
 package io.regent.lab.traffic;
 
 import static io.regent.lab.traffic.TrafficFigure.PRODUCE;
+import static io.regent.lab.traffic.TrafficFigure.PRODUCE_CPU;
 import static io.regent.lab.traffic.TrafficFigure.TRANSACTIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.lab.ReportText;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SequencedMap;
 import org.junit.jupiter.api.Test;
 
 class TrafficReportTest {
-    private final SequencedMap<String, List<Map<TrafficFigure, Long>>> rounds = new LinkedHashMap<>();
+    private final TrafficReport report = new TrafficReport();
 
     @Test
-    void theMedianOfEachOtherSystemIsComparedWithThatOfTheFirst() {
-        rounds.put("Regent", List.of(Map.of(PRODUCE, 1_000L), Map.of(PRODUCE, 9_000L), Map.of(PRODUCE, 2_000L)));
-        rounds.put("Kafka", List.of(Map.of(PRODUCE, 1_500L)));
+    void theRatiosOfTheSlicesSayHowMuchBetterTheFirstSystemIs() {
+        report.add("Regent", PRODUCE, List.of(1_000.0, 9_000.0));
+        report.add("Kafka", PRODUCE, List.of(1_000.0, 3_000.0));
+        report.add("Regent", PRODUCE, List.of(2_000.0));
+        report.add("Kafka", PRODUCE, List.of(1_000.0));
+        report.add("Regent", PRODUCE_CPU, List.of(100.0));
+        report.add("Kafka", PRODUCE_CPU, List.of(400.0));
 
-        assertThat(ReportText.cells(TrafficReport.of(rounds)))
-                .contains(PRODUCE.label() + "|2,000 (1,000 to 9,000)|1,500|0.75");
+        assertThat(ReportText.cells(report.whole()))
+                .contains(
+                        PRODUCE.label + "|2,000 (1,000 to 9,000)|1,000 (1,000 to 3,000)",
+                        PRODUCE.label + "|2.00 (1.50 to 2.50)",
+                        PRODUCE_CPU.label + "|4.00 (4.00 to 4.00)");
     }
 
     @Test
     void whatASystemCannotDoHasNoFigure() {
-        rounds.put("Regent", List.of(Map.of(TRANSACTIONS, 7L)));
-        rounds.put("older", List.of(Map.of()));
+        report.add("Regent", TRANSACTIONS, List.of(7.0));
+        report.add("older", PRODUCE, List.of(7.0));
 
-        assertThat(ReportText.cells(TrafficReport.of(rounds))).contains(TRANSACTIONS.label() + "|7|not supported");
+        assertThat(ReportText.cells(report.whole()))
+                .contains(TRANSACTIONS.label + "|7|not supported", TRANSACTIONS.label + "|-");
     }
 }

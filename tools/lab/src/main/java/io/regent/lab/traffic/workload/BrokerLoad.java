@@ -136,7 +136,7 @@ final class BrokerLoad implements Load {
 
     @Override
     public boolean isFull() {
-        return bytesLeft() <= 0;
+        return bytesLeft() < MIN_FREE_BYTES;
     }
 
     @Override

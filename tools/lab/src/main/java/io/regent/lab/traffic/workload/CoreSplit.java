@@ -24,16 +24,20 @@ final class CoreSplit implements AutoCloseable {
     /** How often {@code taskset} is tried. It fails if a thread ends while it works. */
     private static final int ATTEMPTS = 3;
 
-    private final Servers servers;
+    private final List<Long> servers;
     private final List<Integer> cores;
 
-    private CoreSplit(Servers servers, List<Integer> cores) {
+    private CoreSplit(List<Long> servers, List<Integer> cores) {
         this.servers = servers;
         this.cores = cores;
     }
 
-    /** Returns empty, and leaves the cores shared, if there is only one or the system does not allow a split. */
-    static Optional<CoreSplit> apply(Servers servers) {
+    /**
+     * Returns empty, and leaves the cores shared, if there is only one or the system does not allow a split.
+     *
+     * @param servers their pids
+     */
+    static Optional<CoreSplit> apply(List<Long> servers) {
         List<Integer> cores = allowedCores();
         if (cores.size() < 2) {
             return Optional.empty();
@@ -76,7 +80,7 @@ final class CoreSplit implements AutoCloseable {
 
     private boolean assign(List<Integer> ofClients, List<Integer> ofServers) {
         boolean isAssigned = pin(ProcessHandle.current().pid(), ofClients);
-        for (long pid : servers.pids()) {
+        for (long pid : servers) {
             isAssigned &= pin(pid, ofServers);
         }
         return isAssigned;

@@ -16,11 +16,13 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * A consumer with a fetch session (KIP-227) and the limits of Kafka's. It fails unless it gets each offset once, in
+ * A consumer with a fetch session (KIP-227) and the size limits of Kafka's. It fails unless it gets each offset once, in
  * order.
  */
 final class FetchCaller implements Caller {
-    private static final int MAX_WAIT_MS = 500;
+    /** Longer than Kafka's default, so that a fetch does not expire while other systems have the load. */
+    private static final int MAX_WAIT_MS = 20_000;
+
     private static final int PARTITION_BYTES = 1 << 20;
     private static final int RESPONSE_BYTES = 50 << 20;
 

@@ -6,28 +6,29 @@ import java.util.Locale;
 /**
  * What is reported of a workload. A {@code %s} in a label stands for the workload's unit.
  *
- * <p>The figures whose key begins with {@code young} cover a new cluster's first 15 s. In the workload
- * {@code openmessaging}, {@code youngP99Micros} covers the first minute instead, at 2,000 records a second.
+ * <p>The figures whose key begins with {@code young} cover a new cluster's first 15 s of load, and their CPU time
+ * includes that of the compilers. In the workload {@code openmessaging}, {@code youngP99Micros} covers up to a minute
+ * instead, at 2,000 records a second.
  * {@code loadCores} is 0 if the clients share all cores with the brokers. A {@code loadPausePercent} near 1 % raises
  * the p99. {@code deletedPercent} is near 100 if the topic kept its size, and {@code storedRecords} includes the
  * records that retention has deleted.
  */
 enum Figure {
     SUSTAINED("sustainedPerSecond", "highest rate with a p99 below 500 ms, a second"),
-    SUSTAINED_CPU("sustainedCpuMicros", "brokers' processor time for a %s at that rate, µs"),
+    SUSTAINED_CPU("sustainedCpuMicros", "brokers' CPU time for a %s at that rate, µs"),
     THROUGHPUT("perSecond", "throughput, a second"),
-    CPU("cpuMicros", "brokers' processor time for a %s, µs"),
-    PACED_CPU("pacedCpuMicros", "brokers' processor time for a %s%2$s, µs"),
+    CPU("cpuMicros", "brokers' CPU time for a %s, µs"),
+    PACED_CPU("pacedCpuMicros", "brokers' CPU time for a %s%2$s, µs"),
     LOW_PACE_P50("lowPaceP50Micros", "p50%2$s, µs"),
     LOW_PACE_P99("lowPaceP99Micros", "p99%2$s, µs"),
     P50("p50Micros", "p50%2$s, µs"),
     P99("p99Micros", "p99%2$s, µs"),
     YOUNG_THROUGHPUT("youngPerSecond", "after the start: throughput"),
-    YOUNG_CPU("youngCpuMicros", "after the start: processor time, µs"),
+    YOUNG_CPU("youngCpuMicros", "after the start: CPU time, µs"),
     YOUNG_P99("youngP99Micros", "after the start: p99%2$s, µs"),
-    IDLE_CPU("cpuMsPerMinute", "processor time of the busiest broker, ms a minute"),
+    IDLE_CPU("cpuMsPerMinute", "CPU time of the busiest broker, ms a minute"),
     RESIDENT("residentMb", "resident memory of the largest broker, MB"),
-    LOAD_CPU("loadCpuMicros", "the load's own processor time, µs"),
+    LOAD_CPU("loadCpuMicros", "the load's own CPU time, µs"),
     LOAD_CORES("loadCores", "cores that only the clients use"),
     LOAD_BUSY("loadBusyPercent", "those cores busy at the highest rate, %%"),
     BUFFER_WAIT("bufferWaitPercent", "producer waiting for its buffer at the highest rate, %%"),
@@ -38,11 +39,8 @@ enum Figure {
     PAUSES("loadPausePercent", "clients' GC pauses at the highest rate, %%"),
     PACED_PAUSES("pacedLoadPausePercent", "clients' GC pauses%2$s, %%"),
     WARM_UP("warmUpSeconds", "warm-up, s"),
-    COMPILERS("compilerPercent", "compilers' share of the processor time, %%"),
+    COMPILERS("compilerPercent", "compilers' share of the CPU time, %%"),
     STORED("storedRecords", "acknowledged records, all found on each replica");
-
-    /** The latency or cost of a system that did not keep up with the pace. */
-    static final double NOT_SUSTAINED = Double.POSITIVE_INFINITY;
 
     final String key;
     private final String label;

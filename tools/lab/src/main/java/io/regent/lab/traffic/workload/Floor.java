@@ -2,6 +2,7 @@ package io.regent.lab.traffic.workload;
 
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ClientSettings;
+import io.regent.lab.paired.Servers;
 import io.regent.local.node.RegentJvm;
 import io.regent.local.process.CleanUp;
 import io.regent.local.process.Processes;
@@ -71,6 +72,7 @@ final class Floor implements AutoCloseable {
                 List<String> jvm = List.of(
                         "-Xmx128m",
                         "-XX:+UseSerialGC",
+                        Servers.JVM_OPTION,
                         "--enable-native-access=ALL-UNNAMED",
                         "-Djava.io.tmpdir=" + directory.path());
                 List<String> command = new ArrayList<>(
@@ -99,7 +101,7 @@ final class Floor implements AutoCloseable {
     }
 
     Servers servers() {
-        return new Servers(List.copyOf(replicaPids));
+        return new Servers(replicaPids);
     }
 
     /** Sends the batches that brokers get, in as many requests. */
@@ -181,7 +183,7 @@ final class Floor implements AutoCloseable {
 
         @Override
         public boolean isFull() {
-            return requestsLeft == 0;
+            return requestsLeft * writes.payloadBytes() < MIN_FREE_BYTES;
         }
 
         @Override

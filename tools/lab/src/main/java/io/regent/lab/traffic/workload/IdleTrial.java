@@ -3,21 +3,46 @@ package io.regent.lab.traffic.workload;
 import io.regent.lab.drill.system.OwnCluster;
 import io.regent.lab.node.ProcessMemory;
 import io.regent.lab.node.Waiting;
+import io.regent.lab.paired.Servers;
 import io.regent.lab.report.Numbers;
-import io.regent.local.process.ProcessTable;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
- * Measures clusters that have many partitions and no clients. They run side by side, since they leave the cores free.
- * One thread.
+ * Measures clusters that have many partitions and no clients. They leave the cores free, so each round measures all of them at the same time. One thread.
  */
 final class IdleTrial {
-    private final Map<String, Servers> systems = new LinkedHashMap<>();
+    /** An idle broker's work is periodic and little, so each round is as long as the whole measurement of a load. */
+    private static final int ROUNDS = 6;
+
+    private final Map<String, List<Broker>> systems = new LinkedHashMap<>();
+
+    /** A broker's process, and its CPU time without that of the compilers at each boundary of a round. */
+    private record Broker(long pid, Servers process, List<Long> nanos) {
+        Broker(long pid) {
+            this(pid, new Servers(List.of(pid)), new ArrayList<>());
+        }
+
+        void readClock() {
+            nanos.add(process.cpuTime().workNanos());
+        }
+
+        Reading cpuMsPerMinute(Duration round) {
+            double scale = 60_000.0 / round.toNanos();
+            List<Double> rounds = new ArrayList<>();
+            for (int i = 1; i < nanos.size(); i++) {
+                rounds.add(scale * (nanos.get(i) - nanos.get(i - 1)));
+            }
+            return new Reading(scale * (nanos.getLast() - nanos.getFirst()) / rounds.size(), rounds);
+        }
+    }
 
     /** Creates the topic, and writes a record to each partition, which shows that its followers fetch. */
     void add(String system, OwnCluster cluster) {
@@ -26,27 +51,27 @@ final class IdleTrial {
         try (BrokerLoad load = new BrokerLoad(cluster, Writes.everyPartition(partitions, brokers))) {
             load.connectProducers();
             load.check();
-            systems.put(system, new Servers(cluster.brokerPids()));
+            systems.put(system, cluster.brokerPids().stream().map(Broker::new).toList());
         }
     }
 
-    /** @param each receives the processor time and the memory of each broker, for the user */
-    Map<String, Map<Figure, Double>> measure(Duration settling, Duration time, Consumer<String> each) {
-        Waiting.pause(settling);
-        Map<Long, Long> startMs = systems.values().stream()
-                .flatMap(servers -> servers.pids().stream())
-                .collect(Collectors.toMap(pid -> pid, ProcessTable::cpuMs));
-        Waiting.pause(time);
-        Map<String, Map<Figure, Double>> results = new LinkedHashMap<>();
-        systems.forEach((system, servers) -> {
-            Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-            for (long pid : servers.pids()) {
-                double residentMb = ProcessMemory.residentKb(pid) / 1024.0;
-                double cpuMs = (ProcessTable.cpuMs(pid) - startMs.get(pid)) * 60_000.0 / time.toMillis();
-                figures.merge(Figure.IDLE_CPU, cpuMs, Math::max);
-                figures.merge(Figure.RESIDENT, residentMb, Math::max);
-                each.accept("idle, " + system + ", pid " + pid + ": " + Numbers.rounded(cpuMs) + " ms a minute, "
-                        + Numbers.rounded(residentMb) + " MB");
+    /** @param each receives the CPU time and the memory of each broker, for the user */
+    Map<String, Map<Figure, Reading>> measure(Duration settling, Duration round, Consumer<String> each) {
+        for (int boundary = 0; boundary <= ROUNDS; boundary++) {
+            Waiting.pause(boundary == 0 ? settling : round);
+            systems.values().forEach(brokers -> brokers.forEach(Broker::readClock));
+        }
+        Map<String, Map<Figure, Reading>> results = new LinkedHashMap<>();
+        BinaryOperator<Reading> larger = BinaryOperator.maxBy(Comparator.comparingDouble(Reading::whole));
+        systems.forEach((system, brokers) -> {
+            Map<Figure, Reading> figures = new EnumMap<>(Figure.class);
+            for (Broker broker : brokers) {
+                double residentMb = ProcessMemory.residentKb(broker.pid) / 1024.0;
+                Reading cpuMs = broker.cpuMsPerMinute(round);
+                figures.merge(Figure.IDLE_CPU, cpuMs, larger);
+                figures.merge(Figure.RESIDENT, Reading.of(residentMb), larger);
+                each.accept("idle, " + system + ", pid " + broker.pid + ": " + Numbers.rounded(cpuMs.whole())
+                        + " ms a minute, " + Numbers.rounded(residentMb) + " MB");
             }
             results.put(system, figures);
         });

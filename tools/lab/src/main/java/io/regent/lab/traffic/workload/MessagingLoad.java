@@ -27,8 +27,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * Kafka's Java producer and consumer on one topic with a retention by size. A record's key is its number, and its value
  * starts with the time at which it was due. The calling thread sends, and the consumer has its own thread.
  *
- * <p>One topic serves the whole run, and the brokers apply its retention every second. After the first minute of the
- * warm-up, {@link #fill} writes about 2 GB, so that the logs roll and lose segments one by one. That can prolong a
+ * <p>One topic serves the whole run, and the brokers apply its retention every second. After the young
+ * cluster is measured, {@link #fill} writes about 2 GB, so that the logs roll and lose segments one by one. That can prolong a
  * short warm-up.
  */
 final class MessagingLoad implements Load {
@@ -76,7 +76,7 @@ final class MessagingLoad implements Load {
     private static final Duration DELIVERY_CHECK = Duration.ofMillis(2);
 
     private final Deliveries deliveries = new Deliveries();
-    private final BatchSizes batchSizes;
+    private final BatchSizes batchSizes = new BatchSizes();
     private final LoadTopic topic;
     private final AtomicLongArray acknowledged;
     private final byte[] value;
@@ -86,8 +86,7 @@ final class MessagingLoad implements Load {
     private volatile boolean closed;
     private int sent;
 
-    private MessagingLoad(OwnCluster cluster, Writes writes, BatchSizes batchSizes) {
-        this.batchSizes = batchSizes;
+    private MessagingLoad(OwnCluster cluster, Writes writes) {
         this.topic = LoadTopic.create(cluster, writes.partitions(), TOPIC);
         this.acknowledged = new AtomicLongArray(writes.partitions());
         this.value = new byte[writes.valueBytes()];
@@ -96,8 +95,8 @@ final class MessagingLoad implements Load {
     }
 
     /** Returns once a record has got through, so that no run includes the forming of the group. */
-    static MessagingLoad open(OwnCluster cluster, Writes writes, BatchSizes batchSizes) {
-        MessagingLoad load = new MessagingLoad(cluster, writes, batchSizes);
+    static MessagingLoad open(OwnCluster cluster, Writes writes) {
+        MessagingLoad load = new MessagingLoad(cluster, writes);
         try {
             load.consuming.start();
             load.send(System.nanoTime());
@@ -142,7 +141,10 @@ final class MessagingLoad implements Load {
         awaitDeliveries();
     }
 
-    /** The pace counts records. The run lasts until the last of them is consumed. */
+    /**
+     * The pace counts records. The run lasts until the last of them is consumed. At a pace, the tally's time ends when
+     * the last one is sent, because in a short run its latency would look like a lower rate.
+     */
     @Override
     public Tally run(Duration time, int pace) {
         int first = sent;
@@ -160,8 +162,10 @@ final class MessagingLoad implements Load {
                 send(startNanos + dueNanos);
             }
         }
+        long sentNanos = System.nanoTime();
         Histogram micros = awaitDeliveries();
-        return new Tally(micros.getTotalCount(), sent - first, System.nanoTime() - startNanos, micros);
+        long endNanos = pace == Driver.UNPACED ? System.nanoTime() : sentNanos;
+        return new Tally(micros.getTotalCount(), sent - first, endNanos - startNanos, micros);
     }
 
     private void send(long dueNanos) {
@@ -205,6 +209,10 @@ final class MessagingLoad implements Load {
                 .mapToDouble(metric -> (double) metric.metricValue())
                 .findFirst()
                 .orElseThrow();
+    }
+
+    BatchSizes batchSizes() {
+        return batchSizes;
     }
 
     long deletedRecords() {

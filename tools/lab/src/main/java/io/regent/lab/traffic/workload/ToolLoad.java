@@ -143,7 +143,7 @@ final class ToolLoad implements Load {
 
     @Override
     public boolean isFull() {
-        return records * valueBytes >= MAX_BYTES;
+        return !consumes && MAX_BYTES - records * valueBytes < MIN_FREE_BYTES;
     }
 
     /** The producer does not tell the offsets of its records, so only their number can be checked. */

@@ -11,17 +11,15 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The time that the parties of a measurement have used.
+ * The time that the load and the whole machine have used.
  *
- * @param cpuMs the servers' processor time
- * @param compilerMs the part of it that their compilers used
  * @param ownMs the processor time of this process, which makes the load
  * @param pausedMs for how long the garbage collector stopped this process
  * @param busyTicks for how long the machine's processors worked; 0 without Linux's {@code /proc}
  * @param idleTicks for how long they did not
  */
-record Usage(long cpuMs, long compilerMs, long ownMs, long pausedMs, long busyTicks, long idleTicks) {
-    static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0);
+record Usage(long ownMs, long pausedMs, long busyTicks, long idleTicks) {
+    static final Usage NONE = new Usage(0, 0, 0, 0);
 
     /** The columns of {@code /proc/stat}, without the times of guests, which are also counted as user time. */
     private static final int COLUMNS = 8;
@@ -29,12 +27,10 @@ record Usage(long cpuMs, long compilerMs, long ownMs, long pausedMs, long busyTi
     private static final int IDLE = 3;
     private static final int IO_WAIT = 4;
 
-    static Usage untilNow(Servers servers) {
+    static Usage untilNow() {
         long[] ticks = machineTicks();
         long idleTicks = ticks[IDLE] + ticks[IO_WAIT];
         return new Usage(
-                servers.cpuMs(),
-                servers.compilerMs().orElse(0),
                 ProcessTable.cpuMs(ProcessHandle.current().pid()),
                 ManagementFactory.getGarbageCollectorMXBeans().stream()
                         .mapToLong(GarbageCollectorMXBean::getCollectionTime)
@@ -58,10 +54,7 @@ record Usage(long cpuMs, long compilerMs, long ownMs, long pausedMs, long busyTi
     }
 
     Usage since(Usage start) {
-        // A compiler's thread that ends takes its time with it.
         return new Usage(
-                cpuMs - start.cpuMs,
-                Math.max(0, compilerMs - start.compilerMs),
                 ownMs - start.ownMs,
                 pausedMs - start.pausedMs,
                 busyTicks - start.busyTicks,
@@ -70,8 +63,6 @@ record Usage(long cpuMs, long compilerMs, long ownMs, long pausedMs, long busyTi
 
     Usage plus(Usage other) {
         return new Usage(
-                cpuMs + other.cpuMs,
-                compilerMs + other.compilerMs,
                 ownMs + other.ownMs,
                 pausedMs + other.pausedMs,
                 busyTicks + other.busyTicks,

@@ -1,6 +1,7 @@
 package io.regent.lab.traffic.workload;
 
 import io.regent.admin.output.Document;
+import io.regent.lab.paired.Ratio;
 import io.regent.lab.report.Block;
 import io.regent.lab.report.Cell;
 import io.regent.lab.report.Invocation;
@@ -17,13 +18,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Collects the figures of all systems, and builds tables of them. One thread. */
 final class WorkloadReport {
     static final String REGENT = "Regent";
     static final String FLOOR = "floor";
 
-    /** Above this share of Kafka's processor time, a figure says more about its compilers than about its code. */
+    /** Above this share of a system's CPU time, its compilers show that much of its code is still slow. */
     private static final double MAX_COMPILER_PERCENT = 10;
 
     /** Clients that fill their cores to this share set the rate, and a faster system would show no more. */
@@ -34,19 +36,19 @@ final class WorkloadReport {
 
     private final List<String> systems;
     private final Optional<String> kafka;
-    private final Map<Workload, Map<String, Map<Figure, Double>>> results = new EnumMap<>(Workload.class);
+    private final Map<Workload, Map<String, Map<Figure, Reading>>> results = new EnumMap<>(Workload.class);
     private final List<String> failures = new ArrayList<>();
 
     /**
-     * @param systems the columns
-     * @param kafka the one that Regent is compared with
+     * @param systems the columns; the first one is compared with each of the others
+     * @param kafka the one that the field {@code ratios} compares Regent with
      */
     WorkloadReport(List<String> systems, Optional<String> kafka) {
         this.systems = systems;
         this.kafka = kafka;
     }
 
-    void add(Workload workload, String system, Map<Figure, Double> figures) {
+    void add(Workload workload, String system, Map<Figure, Reading> figures) {
         results.computeIfAbsent(workload, absent -> new LinkedHashMap<>()).put(system, figures);
     }
 
@@ -58,20 +60,9 @@ final class WorkloadReport {
         return List.copyOf(failures);
     }
 
-    /** The main figures of one system in a line. */
-    static String line(Workload workload, String system, Map<Figure, Double> figures) {
-        return workload.label() + ", " + system + ": " + text(figures.get(Figure.THROUGHPUT)) + " a second, "
-                + text(figures.get(Figure.CPU)) + " µs for a " + workload.kind.unit
-                + (figures.containsKey(Figure.P99) ? ", p99 in µs: " + text(figures.get(Figure.P99)) : "")
-                + (figures.containsKey(Figure.SUSTAINED)
-                        ? ", with a p99 below 500 ms: " + text(figures.get(Figure.SUSTAINED))
-                        : "")
-                + (areClientsTheLimit(figures) ? "; the clients were the limit" : "");
-    }
-
-    private static boolean areClientsTheLimit(Map<Figure, Double> figures) {
-        return figures.getOrDefault(Figure.LOAD_BUSY, 0.0) >= MAX_LOAD_BUSY_PERCENT
-                || figures.getOrDefault(Figure.BUFFER_WAIT, 0.0) >= MAX_BUFFER_WAIT_PERCENT;
+    private boolean areClientsTheLimit(Workload workload, String system) {
+        return value(workload, system, Figure.LOAD_BUSY).orElse(0.0) >= MAX_LOAD_BUSY_PERCENT
+                || value(workload, system, Figure.BUFFER_WAIT).orElse(0.0) >= MAX_BUFFER_WAIT_PERCENT;
     }
 
     /** The tables of those of these workloads that have figures. */
@@ -79,7 +70,7 @@ final class WorkloadReport {
         return workloads.stream()
                 .filter(results::containsKey)
                 .map(workload -> Block.section(
-                        workload.label(), workload.label() + ": " + workload.description(), table(workload)))
+                        workload.label(), workload.label() + ": " + workload.description(), figures(workload), ratios(workload)))
                 .toList();
     }
 
@@ -93,34 +84,48 @@ final class WorkloadReport {
         return new Report("Workloads", blocks, data);
     }
 
-    private Table table(Workload workload) {
-        List<String> headings = new ArrayList<>(List.of(""));
-        headings.addAll(systems);
-        if (compares()) {
-            headings.add("Ratio");
-        }
-        List<List<Cell>> rows = new ArrayList<>();
-        for (Figure figure : figuresOf(workload)) {
-            List<Cell> row = new ArrayList<>(List.of(Cell.text(figure.label(workload))));
-            systems.forEach(system -> row.add(cell(workload, system, figure)));
-            if (compares()) {
-                row.add(ratioCell(workload, figure));
-            }
-            rows.add(row);
-        }
-        return new Table(headings, rows);
+    private Table figures(Workload workload) {
+        List<Row<String>> rows = figuresOf(workload).stream()
+                .map(figure -> new Row<String>(figure.label(workload), system -> cell(workload, system, figure)))
+                .toList();
+        return Table.of("", measured(workload), system -> system, rows);
+    }
+
+    /** The systems that have figures, in the order of the columns. */
+    private List<String> measured(Workload workload) {
+        return systems.stream().filter(results.get(workload)::containsKey).toList();
+    }
+
+    private List<String> peers(Workload workload) {
+        return measured(workload).stream()
+                .filter(system -> !system.equals(systems.getFirst()))
+                .toList();
     }
 
     private Cell cell(Workload workload, String system, Figure figure) {
         boolean isRate = figure == Figure.SUSTAINED || figure == Figure.THROUGHPUT;
         return value(workload, system, figure)
-                .map(value -> Cell.text(text(value)
-                        + (isRate && areClientsTheLimit(results.get(workload).get(system)) ? ", clients' limit" : "")))
+                .map(value ->
+                        Cell.text(text(value) + (isRate && areClientsTheLimit(workload, system) ? ", clients' limit" : "")))
                 .orElse(Cell.NONE);
     }
 
-    private boolean compares() {
-        return kafka.isPresent() && systems.contains(REGENT);
+    private Table ratios(Workload workload) {
+        List<String> peers = peers(workload);
+        List<Row<String>> rows = new ArrayList<>();
+        for (Figure figure : figuresOf(workload)) {
+            if (peers.stream().anyMatch(peer -> ratio(workload, peer, figure).isPresent())) {
+                rows.add(new Row<>(figure.label(workload), peer -> ratioCell(workload, peer, figure)));
+                if (figure == Figure.CPU) {
+                    rows.add(new Row<>(
+                            "  the same, from the sums of all rounds",
+                            peer -> ratio(workload, peer, figure)
+                                    .map(ratio -> Cell.text(factor(ratio.ofSums())))
+                                    .orElse(Cell.NONE)));
+                }
+            }
+        }
+        return Table.of(Ratio.heading(systems.getFirst()), peers, peer -> peer, rows);
     }
 
     private List<Figure> figuresOf(Workload workload) {
@@ -131,60 +136,48 @@ final class WorkloadReport {
                 .toList();
     }
 
-    Optional<Double> value(Workload workload, String system, Figure figure) {
-        return Optional.ofNullable(results.getOrDefault(workload, Map.of())
-                .getOrDefault(system, Map.of())
-                .get(figure));
+    private Optional<Reading> reading(Workload workload, String system, Figure figure) {
+        return Optional.ofNullable(
+                results.get(workload).getOrDefault(system, Map.of()).get(figure));
     }
 
-    /** By which factor Regent is better than Kafka. */
-    private Optional<Double> ratio(Workload workload, Figure figure) {
-        double own = value(workload, REGENT, figure).orElse(Double.NaN);
-        double other = kafka.flatMap(name -> value(workload, name, figure)).orElse(Double.NaN);
-        double ratio = switch (figure) {
-            case SUSTAINED, THROUGHPUT, YOUNG_THROUGHPUT -> other == Figure.NOT_SUSTAINED ? Double.NaN : own / other;
-            case SUSTAINED_CPU,
-                    CPU,
-                    PACED_CPU,
-                    LOW_PACE_P50,
-                    LOW_PACE_P99,
-                    P50,
-                    P99,
-                    YOUNG_CPU,
-                    YOUNG_P99,
-                    IDLE_CPU,
-                    RESIDENT -> other / own;
-            case LOAD_CPU,
-                    LOAD_CORES,
-                    LOAD_BUSY,
-                    BUFFER_WAIT,
-                    BATCH_RECORDS,
-                    DELETED,
-                    BUSY,
-                    PACED_BUSY,
-                    PAUSES,
-                    PACED_PAUSES,
-                    WARM_UP,
-                    COMPILERS,
-                    STORED -> Double.NaN;
+    private Optional<Double> value(Workload workload, String system, Figure figure) {
+        return reading(workload, system, figure).map(Reading::whole);
+    }
+
+    /** By which factor the first system is better than a peer. */
+    private Optional<Ratio> ratio(Workload workload, String peer, Figure figure) {
+        return reading(workload, systems.getFirst(), figure)
+                .flatMap(own -> reading(workload, peer, figure).flatMap(other -> ratio(figure, own, other)));
+    }
+
+    private static Optional<Ratio> ratio(Figure figure, Reading own, Reading other) {
+        return switch (figure) {
+            case SUSTAINED, THROUGHPUT, YOUNG_THROUGHPUT -> own.dividedBy(other);
+            case SUSTAINED_CPU, CPU, PACED_CPU, LOW_PACE_P50, LOW_PACE_P99, P50, P99, YOUNG_CPU, YOUNG_P99, IDLE_CPU, RESIDENT -> other.dividedBy(own);
+            case LOAD_CPU, LOAD_CORES, LOAD_BUSY, BUFFER_WAIT, BATCH_RECORDS, DELETED, BUSY, PACED_BUSY, PAUSES, PACED_PAUSES, WARM_UP, COMPILERS, STORED -> Optional.empty();
         };
-        return Double.isFinite(own) && Double.isFinite(ratio) ? Optional.of(ratio) : Optional.empty();
     }
 
-    private Cell ratioCell(Workload workload, Figure figure) {
+    private int rounds(Workload workload, String peer, Figure figure) {
+        return reading(workload, peer, figure).orElseThrow().rounds().size();
+    }
+
+    private Cell ratioCell(Workload workload, String peer, Figure figure) {
         boolean isYoung = figure == Figure.YOUNG_CPU || figure == Figure.YOUNG_P99 || figure == Figure.YOUNG_THROUGHPUT;
-        String caveat = !isYoung && isKafkaCompiling(workload) ? ", Kafka not warm" : "";
-        return Cell.text(ratio(workload, figure)
-                .map(ratio -> String.format(Locale.ROOT, "%.2f%s", ratio, caveat))
-                .orElse(""));
+        boolean isCompiling = value(workload, peer, Figure.COMPILERS).orElse(0.0) > MAX_COMPILER_PERCENT;
+        return ratio(workload, peer, figure)
+                .map(ratio -> rounds(workload, peer, figure) > 1 ? ratio.text() : factor(ratio.median()))
+                .map(text -> Cell.text(text + (isCompiling && !isYoung ? ", not warm" : "")))
+                .orElse(Cell.NONE);
     }
 
-    private boolean isKafkaCompiling(Workload workload) {
-        return kafka.flatMap(name -> value(workload, name, Figure.COMPILERS)).orElse(0.0) > MAX_COMPILER_PERCENT;
+    private static String factor(double ratio) {
+        return String.format(Locale.ROOT, "%.2f", ratio);
     }
 
     private static String text(double value) {
-        if (value == Figure.NOT_SUSTAINED) {
+        if (value == Reading.NOT_SUSTAINED.whole()) {
             return "not sustained";
         }
         return value < 100 && value != Math.rint(value)
@@ -193,16 +186,30 @@ final class WorkloadReport {
     }
 
     private Document fields(Workload workload) {
-        List<Document> measured = results.get(workload).keySet().stream()
+        List<Document> measured = measured(workload).stream()
                 .map(system -> withFigures(
                         Document.of("name", system),
                         figure -> value(workload, system, figure).filter(Double::isFinite)))
                 .toList();
+        Optional<String> peer = kafka.filter(_ -> systems.getFirst().equals(REGENT));
         return Document.of("name", workload.label())
                 .with("description", workload.description())
                 .with("pace", workload.pace)
                 .with("systems", measured)
-                .with("ratios", withFigures(new Document(), figure -> ratio(workload, figure)));
+                .with("ratios", withFigures(new Document(), figure -> peer.flatMap(name -> ratio(workload, name, figure)).map(Ratio::median)))
+                .with("comparisons", peers(workload).stream().flatMap(each -> comparisons(workload, each)).toList());
+    }
+
+    private Stream<Document> comparisons(Workload workload, String peer) {
+        return figuresOf(workload).stream()
+                .flatMap(figure -> ratio(workload, peer, figure).stream()
+                        .map(ratio -> Document.of("system", peer)
+                                .with("figure", figure.key)
+                                .with("rounds", rounds(workload, peer, figure))
+                                .with("median", ratio.median())
+                                .with("lowerQuartile", ratio.lowerQuartile())
+                                .with("upperQuartile", ratio.upperQuartile())
+                                .with("ofSums", ratio.ofSums())));
     }
 
     private static Document withFigures(Document fields, Function<Figure, Optional<Double>> value) {

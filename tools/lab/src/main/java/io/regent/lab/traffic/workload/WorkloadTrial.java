@@ -1,104 +1,114 @@
 package io.regent.lab.traffic.workload;
 
-import io.regent.admin.common.CommandFailure;
-import io.regent.lab.report.Numbers;
+import io.regent.lab.paired.Rounds;
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
-/** Measures one workload on one system: young, then warm. One thread. */
-final class WorkloadTrial implements AutoCloseable {
-    /** The time after a broker's start that has figures of its own. */
-    static final Duration YOUTH = Duration.ofSeconds(15);
+/** Measures one workload on all systems: young, then warm. One thread. */
+final class WorkloadTrial {
+    /** The first load of new brokers has figures of its own for this time. */
+    private static final Duration YOUTH = Duration.ofSeconds(15);
 
-    /** Full speed and the pace take turns, so that both see the same age of a broker, and the compilers see both. */
-    private static final Duration FULL_TURN = Duration.ofMillis(1_500);
+    /** Full speed and the pace take turns, so that both see the same age of a broker. */
+    private static final Duration YOUNG_FULL_SLICE = Duration.ofMillis(1_500);
 
-    private static final Duration PACED_TURN = Duration.ofMillis(500);
+    private static final Duration YOUNG_PACED_SLICE = Duration.ofMillis(500);
+
+    /** A quarter of the warm-up is paced. */
+    private static final int PACED_PART = 4;
 
     private final Workload workload;
-    private final Sampler sampler;
-    private final Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    private final Contest contest;
 
-    /** The samples at full speed and at the pace. They are the same where a workload has only one of the two. */
-    private record Phase(Sample full, Sample paced) {
-        Phase plus(Phase other) {
-            return new Phase(full.plus(other.full), paced.plus(other.paced));
-        }
-    }
+    /** Whether full speed and the pace are two measurements. Other workloads have only one of the two. */
+    private final boolean hasBothPaces;
 
-    WorkloadTrial(Workload workload, Servers servers, Supplier<Load> loads) {
+    WorkloadTrial(Workload workload, Contest contest) {
         this.workload = workload;
-        this.sampler = new Sampler(servers, loads);
+        this.contest = contest;
+        this.hasBothPaces = workload.kind != Workload.Kind.TAIL && !workload.kind.isTool();
     }
 
     /**
      * Runs the load until the compilers are done, or about until the limit, and returns how long that took.
      *
+     * @param limit for all systems together
      * @param young whether the servers have just started
      */
     Duration warmUp(Duration limit, boolean young) {
         long startNanos = System.nanoTime();
-        Supplier<Duration> age = () -> Duration.ofNanos(System.nanoTime() - startNanos);
-        if (young && limit.compareTo(YOUTH) >= 0) {
-            Phase youth = phase(FULL_TURN, PACED_TURN);
-            while (age.get().plus(PACED_TURN).compareTo(YOUTH) < 0) {
-                youth = youth.plus(phase(FULL_TURN, PACED_TURN));
+        int systems = contest.ofBrokers().contestants().size();
+        Duration youth = young && systems > 0 && limit.compareTo(YOUTH.multipliedBy(systems)) >= 0
+                ? measureYouth(startNanos + systems * YOUTH.toNanos())
+                : Duration.ZERO;
+        contest.warmUp(limit.minusNanos(System.nanoTime() - startNanos), youth, (contestant, time) -> {
+            if (!hasBothPaces) {
+                return contestant.run(time, workload.pace);
             }
-            note(youth, Figure.YOUNG_THROUGHPUT, Figure.YOUNG_CPU, Figure.YOUNG_P99);
-        }
-        sampler.repeatUntilCompiled(limit.minus(age.get()).minus(FULL_TURN), () -> phase(FULL_TURN, PACED_TURN).full);
-        figures.put(Figure.WARM_UP, age.get().toMillis() / 1e3);
-        return age.get();
+            Duration paced = time.dividedBy(PACED_PART);
+            return contestant.run(paced, workload.pace).plus(contestant.run(time.minus(paced), Driver.UNPACED));
+        });
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    /** Measures for this time at full speed and again at the pace, and checks what is stored. */
-    Map<Figure, Double> measure(Duration time) {
-        Phase warm = phase(time, time);
-        note(warm, Figure.THROUGHPUT, Figure.CPU, Figure.P99);
-        if (workload.writes.acksOne()) {
-            figures.put(Figure.P50, warm.paced.latencyMicros(50, workload.pace));
+    /** Measures the young brokers until about this time, and returns for how long each system had the load. */
+    private Duration measureYouth(long endNanos) {
+        Contest brokers = contest.ofBrokers();
+        Map<Contestant, Series> full = new HashMap<>();
+        Map<Contestant, Series> paced = hasBothPaces ? new HashMap<>() : full;
+        Duration loaded = Duration.ZERO;
+        do {
+            brokers.measure(2, YOUNG_FULL_SLICE, hasBothPaces ? Driver.UNPACED : workload.pace)
+                    .forEach((contestant, series) -> full.merge(contestant, series, Series::plus));
+            loaded = loaded.plus(YOUNG_FULL_SLICE.multipliedBy(2));
+            if (hasBothPaces) {
+                brokers.measure(2, YOUNG_PACED_SLICE, workload.pace)
+                        .forEach((contestant, series) -> paced.merge(contestant, series, Series::plus));
+                loaded = loaded.plus(YOUNG_PACED_SLICE.multipliedBy(2));
+            }
+        } while (System.nanoTime() - endNanos < 0);
+        full.forEach((contestant, series) -> {
+            contestant.note(Figure.YOUNG_THROUGHPUT, series.read(Sample::perSecond));
+            contestant.note(Figure.YOUNG_CPU, series.read(Sample::totalCpuMicros));
+            noteLatency(contestant, Figure.YOUNG_P99, paced.get(contestant), 99);
+        });
+        return loaded;
+    }
+
+    /** Measures each system for this time at full speed and again at the pace, and checks what is stored. */
+    void measure(Duration time) {
+        if (hasBothPaces) {
+            // The pace goes first, because full speed leaves the kernel much to write.
+            contest.measure(time, Rounds.SLICE, workload.pace, this::noteLatencies);
+            contest.measure(time, Rounds.SLICE, Driver.UNPACED, this::noteCosts);
+        } else {
+            // Each slice of a tool starts a JVM, which needs seconds to reach its speed.
+            Duration slice = workload.kind.isTool() ? time : Rounds.SLICE;
+            contest.measure(time.multipliedBy(2), slice, workload.pace, (contestant, series) -> {
+                noteCosts(contestant, series);
+                noteLatencies(contestant, series);
+            });
         }
+        contest.contestants().forEach(Contestant::check);
+    }
+
+    private void noteCosts(Contestant contestant, Series series) {
+        contestant.noteCosts(series);
         if (!workload.kind.isTool()) {
-            figures.put(Figure.LOAD_CPU, warm.full.ownMicros());
-        }
-        if (sampler.seesCompilers()) {
-            figures.put(Figure.COMPILERS, warm.full.compilerPercent());
-        }
-        figures.put(Figure.STORED, (double) sampler.check());
-        return figures;
-    }
-
-    private Phase phase(Duration fullTime, Duration pacedTime) {
-        if (workload.kind == Workload.Kind.TAIL || workload.kind.isTool()) {
-            Sample only = sampler.sample(workload.kind.isTool() ? fullTime : fullTime.plus(pacedTime), workload.pace);
-            return new Phase(only, only);
-        }
-        return new Phase(sampler.sample(fullTime, Driver.UNPACED), sampler.sample(pacedTime, workload.pace));
-    }
-
-    private void note(Phase phase, Figure throughput, Figure cpu, Figure p99) {
-        Tally full = phase.full.tally();
-        if (full.units() == 0) {
-            throw new CommandFailure(
-                    "nothing was completed in " + Numbers.duration(TimeUnit.NANOSECONDS.toMillis(full.nanos())));
-        }
-        figures.put(throughput, phase.full.perSecond());
-        figures.put(cpu, phase.full.cpuMicros());
-        if (phase.paced.tally().micros().getTotalCount() > 0) {
-            figures.put(p99, phase.paced.latencyMicros(99, workload.pace));
+            contestant.note(Figure.LOAD_CPU, series.sum().ownMicros());
         }
     }
 
-    /** Makes room for the next workload. */
-    void delete() {
-        sampler.delete();
+    private void noteLatencies(Contestant contestant, Series series) {
+        noteLatency(contestant, Figure.P50, series, 50);
+        noteLatency(contestant, Figure.P99, series, 99);
     }
 
-    @Override
-    public void close() {
-        sampler.close();
+    /** Kafka's producer tool reports only its p99, and the consumer tool no latency at all. */
+    private void noteLatency(Contestant contestant, Figure figure, Series series, int percentile) {
+        if (!workload.kind.isTool() || (workload.kind == Workload.Kind.PRODUCER_TOOL && percentile == 99)) {
+            contestant.note(figure, series.latencyMicros(percentile));
+        }
     }
 }

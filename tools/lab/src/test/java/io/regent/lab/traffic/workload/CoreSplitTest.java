@@ -27,7 +27,7 @@ class CoreSplitTest {
         Process server = new ProcessBuilder("cat").start();
         try {
             try (CoreSplit split =
-                    CoreSplit.apply(new Servers(List.of(server.pid()))).orElseThrow()) {
+                    CoreSplit.apply(List.of(server.pid())).orElseThrow()) {
                 assertThat(CoreSplit.allowedCores()).hasSize(split.clientCores());
                 assertThat(coresOf(server))
                         .hasSize(all.size() - split.clientCores())

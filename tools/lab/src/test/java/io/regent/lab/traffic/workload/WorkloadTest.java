@@ -44,14 +44,6 @@ class WorkloadTest {
     }
 
     @Test
-    void onlyTheTimeOfCompilerThreadsCountsAsCompiling() {
-        String rest = " S 1 2 3 0 -1 4194368 500 0 0 0 120 5 0 0 20 0 40 0";
-
-        assertThat(Servers.compilerMs("17 (C2 CompilerThre)" + rest)).isEqualTo(1_250);
-        assertThat(Servers.compilerMs("18 (GC Thread#0)" + rest)).isZero();
-    }
-
-    @Test
     void theSummariesOfKafkasToolsAreRead() {
         String produced = """
                 900 records sent, 180.0 records/sec (0.17 MB/sec), 5.0 ms avg latency, 9.0 ms max latency.

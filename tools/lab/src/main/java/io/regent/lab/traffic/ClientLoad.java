@@ -78,7 +78,8 @@ final class ClientLoad implements AutoCloseable {
 
     private boolean brokersHaveTransactions() {
         var known = admin.listTransactions().all().toCompletionStage().toCompletableFuture();
-        return known.handle((_, failure) -> failure == null || !(Throwables.getRootCause(failure) instanceof UnsupportedVersionException))
+        return known.handle((_, failure) ->
+                        failure == null || !(Throwables.getRootCause(failure) instanceof UnsupportedVersionException))
                 .join();
     }
 

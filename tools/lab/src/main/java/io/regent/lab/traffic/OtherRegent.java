@@ -37,6 +37,11 @@ record OtherRegent(Path script) implements NodeLauncher {
     @Override
     public List<String> brokerCommand(Path properties) {
         String options = System.getenv().getOrDefault("REGENT_JVM_OPTS", "") + " " + Servers.JVM_OPTION;
-        return List.of("env", "REGENT_JVM_OPTS=" + options, script.toString(), "broker", properties.toAbsolutePath().toString());
+        return List.of(
+                "env",
+                "REGENT_JVM_OPTS=" + options,
+                script.toString(),
+                "broker",
+                properties.toAbsolutePath().toString());
     }
 }

@@ -197,7 +197,8 @@ public final class TrafficCommand implements Callable<Integer> {
                 only.contains(Measured.kafka) ? Optional.of(systems.getLast().name()) : Optional.empty();
         if (measuresKRaft()) {
             var kraft = (DrilledSystem.Quorum) DrilledSystem.kafka(KafkaMode.kraft, kraftHome, "--kraft-home", out);
-            systems.add(new DrilledSystem.Quorum(kraft.name(), kraft.launcher().withJvm(measurable(BrokerJvm.KAFKAS_OWN))));
+            systems.add(
+                    new DrilledSystem.Quorum(kraft.name(), kraft.launcher().withJvm(measurable(BrokerJvm.KAFKAS_OWN))));
             kafka = kafka.or(() -> Optional.of(systems.getLast().name()));
         }
         var plan = new WorkloadComparison.Plan(
@@ -278,7 +279,10 @@ public final class TrafficCommand implements Callable<Integer> {
         if (only.contains(Measured.regent)) {
             systems.add(new OnZooKeeper("Regent", new RegentLauncher(measurable(BrokerJvm.regentsOwn()))));
         }
-        regentHomes.stream().map(OtherRegent::in).distinct().forEach(other -> systems.add(new OnZooKeeper(other.name(), other)));
+        regentHomes.stream()
+                .map(OtherRegent::in)
+                .distinct()
+                .forEach(other -> systems.add(new OnZooKeeper(other.name(), other)));
         if (only.contains(Measured.kafka)) {
             KafkaLauncher kafka = kafka(out);
             systems.add(new OnZooKeeper("Kafka " + kafka.version(), kafka));
@@ -289,7 +293,8 @@ public final class TrafficCommand implements Callable<Integer> {
     }
 
     private KafkaLauncher kafka(PrintWriter out) {
-        return new KafkaLauncher(kafkaHome == null ? KafkaJars.fetched(out) : kafkaHome, measurable(BrokerJvm.KAFKAS_OWN));
+        return new KafkaLauncher(
+                kafkaHome == null ? KafkaJars.fetched(out) : kafkaHome, measurable(BrokerJvm.KAFKAS_OWN));
     }
 
     private static List<String> measurable(List<String> jvm) {

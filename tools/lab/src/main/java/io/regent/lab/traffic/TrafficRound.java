@@ -45,11 +45,13 @@ final class TrafficRound {
             with(system, load -> load.connect(cluster.brokerPids().size()));
         });
         List<String> all = List.copyOf(loads.keySet());
-        Map<String, Slices> produced = run(all, (system, slice) -> loads.get(system).produce(slice));
+        Map<String, Slices> produced =
+                run(all, (system, slice) -> loads.get(system).produce(slice));
         note(produced, TrafficFigure.PRODUCE, Slice::perSecond);
         note(produced, TrafficFigure.PRODUCE_CPU, TrafficRound::cpuMsPerMillion);
 
-        Map<String, Slices> consumed = run(all, (system, slice) -> loads.get(system).consume(slice));
+        Map<String, Slices> consumed =
+                run(all, (system, slice) -> loads.get(system).consume(slice));
         note(consumed, TrafficFigure.CONSUME, Slice::perSecond);
         note(consumed, TrafficFigure.CONSUME_CPU, TrafficRound::cpuMsPerMillion);
 
@@ -57,8 +59,9 @@ final class TrafficRound {
         var _ = run(all, this::roundTrips);
         note(run(all, (system, slice) -> loads.get(system).commit(slice)), TrafficFigure.COMMITS, Slice::perSecond);
 
-        List<String> transactional =
-                all.stream().filter(system -> loads.get(system).hasTransactions()).toList();
+        List<String> transactional = all.stream()
+                .filter(system -> loads.get(system).hasTransactions())
+                .toList();
         note(
                 run(transactional, (system, slice) -> loads.get(system).produceInTransactions(slice)),
                 TrafficFigure.TRANSACTIONS,

@@ -16,9 +16,8 @@ import java.util.function.BiFunction;
 record Contest(List<Contestant> contestants) {
     /** Leaves out the floor, which has no youth and no consumers. */
     Contest ofBrokers() {
-        return new Contest(contestants.stream()
-                .filter(contestant -> !contestant.isFloor())
-                .toList());
+        return new Contest(
+                contestants.stream().filter(contestant -> !contestant.isFloor()).toList());
     }
 
     /**
@@ -34,7 +33,12 @@ record Contest(List<Contestant> contestants) {
                 .toList();
         Map<String, Duration> loaded = Rounds.warmUp(parties, limit);
         for (Contestant each : contestants) {
-            each.note(Figure.WARM_UP, loaded.get(each.name()).plus(each.isFloor() ? Duration.ZERO : before).toMillis() / 1e3);
+            each.note(
+                    Figure.WARM_UP,
+                    loaded.get(each.name())
+                                    .plus(each.isFloor() ? Duration.ZERO : before)
+                                    .toMillis()
+                            / 1e3);
         }
     }
 

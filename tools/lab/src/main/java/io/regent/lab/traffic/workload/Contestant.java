@@ -21,7 +21,7 @@ final class Contestant implements AutoCloseable {
     private final Servers servers;
     private final Supplier<Load> loads;
     private final Consumer<RuntimeException> failures;
-    private final Map<Figure, Reading> figures = new EnumMap<>(Figure.class);
+    private final Map<Figure, Score> figures = new EnumMap<>(Figure.class);
     private Load load;
     private long checked;
     private boolean failed;
@@ -98,12 +98,12 @@ final class Contestant implements AutoCloseable {
         load = loads.get();
     }
 
-    void note(Figure figure, Reading reading) {
-        figures.put(figure, reading);
+    void note(Figure figure, Score score) {
+        figures.put(figure, score);
     }
 
     void note(Figure figure, double value) {
-        note(figure, Reading.of(value));
+        note(figure, Score.of(value));
     }
 
     /** Notes the throughput and what it costs. */
@@ -124,7 +124,7 @@ final class Contestant implements AutoCloseable {
         attempt(() -> note(Figure.STORED, (double) (checked + load.check())));
     }
 
-    Map<Figure, Reading> figures() {
+    Map<Figure, Score> figures() {
         return Map.copyOf(figures);
     }
 

@@ -16,8 +16,8 @@ import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
- * A consumer with a fetch session (KIP-227) and the size limits of Kafka's. It fails unless it gets each offset once, in
- * order.
+ * A consumer with a fetch session (KIP-227) and the size limits of Kafka's. It fails unless it gets each offset once,
+ * in order.
  */
 final class FetchCaller implements Caller {
     /** Longer than Kafka's default, so that a fetch does not expire while other systems have the load. */

@@ -8,10 +8,9 @@ import java.util.Locale;
  *
  * <p>The figures whose key begins with {@code young} cover a new cluster's first 15 s of load, and their CPU time
  * includes that of the compilers. In the workload {@code openmessaging}, {@code youngP99Micros} covers up to a minute
- * instead, at 2,000 records a second.
- * {@code loadCores} is 0 if the clients share all cores with the brokers. A {@code loadPausePercent} near 1 % raises
- * the p99. {@code deletedPercent} is near 100 if the topic kept its size, and {@code storedRecords} includes the
- * records that retention has deleted.
+ * instead, at 2,000 records a second. {@code loadCores} is 0 if the clients share all cores with the brokers. A
+ * {@code loadPausePercent} near 1 % raises the p99. {@code deletedPercent} is near 100 if the topic kept its size, and
+ * {@code storedRecords} includes the records that retention has deleted.
  */
 enum Figure {
     SUSTAINED("sustainedPerSecond", "highest rate with a p99 below 500 ms, a second"),

@@ -16,7 +16,8 @@ import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
- * Measures clusters that have many partitions and no clients. They leave the cores free, so each round measures all of them at the same time. One thread.
+ * Measures clusters that have many partitions and no clients. They leave the cores free, so each round measures all of
+ * them at the same time. One thread.
  */
 final class IdleTrial {
     /** An idle broker's work is periodic and little, so each round is as long as the whole measurement of a load. */
@@ -34,13 +35,13 @@ final class IdleTrial {
             nanos.add(process.cpuTime().workNanos());
         }
 
-        Reading cpuMsPerMinute(Duration round) {
+        Score cpuMsPerMinute(Duration round) {
             double scale = 60_000.0 / round.toNanos();
             List<Double> rounds = new ArrayList<>();
             for (int i = 1; i < nanos.size(); i++) {
                 rounds.add(scale * (nanos.get(i) - nanos.get(i - 1)));
             }
-            return new Reading(scale * (nanos.getLast() - nanos.getFirst()) / rounds.size(), rounds);
+            return new Score(scale * (nanos.getLast() - nanos.getFirst()) / rounds.size(), rounds);
         }
     }
 
@@ -56,20 +57,20 @@ final class IdleTrial {
     }
 
     /** @param each receives the CPU time and the memory of each broker, for the user */
-    Map<String, Map<Figure, Reading>> measure(Duration settling, Duration round, Consumer<String> each) {
+    Map<String, Map<Figure, Score>> measure(Duration settling, Duration round, Consumer<String> each) {
         for (int boundary = 0; boundary <= ROUNDS; boundary++) {
             Waiting.pause(boundary == 0 ? settling : round);
             systems.values().forEach(brokers -> brokers.forEach(Broker::readClock));
         }
-        Map<String, Map<Figure, Reading>> results = new LinkedHashMap<>();
-        BinaryOperator<Reading> larger = BinaryOperator.maxBy(Comparator.comparingDouble(Reading::whole));
+        Map<String, Map<Figure, Score>> results = new LinkedHashMap<>();
+        BinaryOperator<Score> larger = BinaryOperator.maxBy(Comparator.comparingDouble(Score::whole));
         systems.forEach((system, brokers) -> {
-            Map<Figure, Reading> figures = new EnumMap<>(Figure.class);
+            Map<Figure, Score> figures = new EnumMap<>(Figure.class);
             for (Broker broker : brokers) {
                 double residentMb = ProcessMemory.residentKb(broker.pid) / 1024.0;
-                Reading cpuMs = broker.cpuMsPerMinute(round);
+                Score cpuMs = broker.cpuMsPerMinute(round);
                 figures.merge(Figure.IDLE_CPU, cpuMs, larger);
-                figures.merge(Figure.RESIDENT, Reading.of(residentMb), larger);
+                figures.merge(Figure.RESIDENT, Score.of(residentMb), larger);
                 each.accept("idle, " + system + ", pid " + broker.pid + ": " + Numbers.rounded(cpuMs.whole())
                         + " ms a minute, " + Numbers.rounded(residentMb) + " MB");
             }

@@ -27,8 +27,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * Kafka's Java producer and consumer on one topic with a retention by size. A record's key is its number, and its value
  * starts with the time at which it was due. The calling thread sends, and the consumer has its own thread.
  *
- * <p>One topic serves the whole run, and the brokers apply its retention every second. After the young
- * cluster is measured, {@link #fill} writes about 2 GB, so that the logs roll and lose segments one by one. That can prolong a
+ * <p>One topic serves the whole run, and the brokers apply its retention every second. After the young cluster is
+ * measured, {@link #fill} writes about 2 GB, so that the logs roll and lose segments one by one. That can prolong a
  * short warm-up.
  */
 final class MessagingLoad implements Load {

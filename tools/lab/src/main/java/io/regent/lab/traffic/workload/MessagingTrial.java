@@ -80,7 +80,11 @@ final class MessagingTrial implements AutoCloseable {
         long startNanos = System.nanoTime();
         Duration youth = Comparators.min(limit.dividedBy(YOUNG_PART), MAX_YOUTH);
         if (youth.isPositive()) {
-            measure(brokers(), youth, YOUNG_PACE, (each, young) -> each.note(Figure.YOUNG_P99, young.latencyMicros(99)));
+            measure(
+                    brokers(),
+                    youth,
+                    YOUNG_PACE,
+                    (each, young) -> each.note(Figure.YOUNG_P99, young.latencyMicros(99)));
         }
         loads.forEach((contestant, load) -> contestant.attempt(load::fill));
         Duration left = limit.multipliedBy(loads.size()).minusNanos(System.nanoTime() - startNanos);
@@ -100,10 +104,11 @@ final class MessagingTrial implements AutoCloseable {
      * @param floor takes part at the highest rate
      */
     void measure(Duration time, Optional<Floor> floor, Consumer<RuntimeException> floorFailures) {
-        Optional<CoreSplit> split = CoreSplit.apply(
-                Stream.concat(contestants.stream().map(Contestant::servers), floor.stream().map(Floor::servers))
-                        .flatMap(servers -> servers.pids().stream())
-                        .toList());
+        Optional<CoreSplit> split = CoreSplit.apply(Stream.concat(
+                        contestants.stream().map(Contestant::servers),
+                        floor.stream().map(Floor::servers))
+                .flatMap(servers -> servers.pids().stream())
+                .toList());
         try {
             measurePaced(time);
             floor.ifPresent(started -> addFloor(started, floorFailures));
@@ -127,7 +132,7 @@ final class MessagingTrial implements AutoCloseable {
             contestant.note(Figure.P99, paced.latencyMicros(99));
             contestant.note(Figure.PACED_PAUSES, paced.sum().pausedPercent());
             paced.sum().usage().busyPercent().ifPresent(percent -> contestant.note(Figure.PACED_BUSY, percent));
-            contestant.note(Figure.SUSTAINED, Reading.NOT_SUSTAINED);
+            contestant.note(Figure.SUSTAINED, Score.NOT_SUSTAINED);
             var _ = noteIfSustained(contestant, paced);
         });
     }
@@ -166,10 +171,14 @@ final class MessagingTrial implements AutoCloseable {
             unpacedRates.put(contestant, full.perSecond());
             contestant.note(
                     Figure.BUFFER_WAIT,
-                    100 * (load.bufferWaitNanos() - waitedNanos.get(contestant)) / full.tally().nanos());
+                    100
+                            * (load.bufferWaitNanos() - waitedNanos.get(contestant))
+                            / full.tally().nanos());
             contestant.note(
                     Figure.DELETED,
-                    100.0 * (load.deletedRecords() - deletedBefore.get(contestant)) / full.tally().units());
+                    100.0
+                            * (load.deletedRecords() - deletedBefore.get(contestant))
+                            / full.tally().units());
             contestant.note(Figure.LOAD_CPU, full.ownMicros());
             contestant.note(Figure.PAUSES, full.pausedPercent());
             contestant.note(Figure.BATCH_RECORDS, load.batchSizes().averageRecords());
@@ -182,9 +191,9 @@ final class MessagingTrial implements AutoCloseable {
     }
 
     /**
-     * Takes one step of each system's search after the other, in an order that reverses. A trial is not cut into slices,
-     * because a backlog needs seconds to grow. A search begins above the fixed pace if that has passed, because a p99
-     * need not rise steadily with the rate.
+     * Takes one step of each system's search after the other, in an order that reverses. A trial is not cut into
+     * slices, because a backlog needs seconds to grow. A search begins above the fixed pace if that has passed, because
+     * a p99 need not rise steadily with the rate.
      */
     private void searchSustainedRates(Duration time) {
         Map<Contestant, RateSearch> searches = new HashMap<>();
@@ -200,7 +209,8 @@ final class MessagingTrial implements AutoCloseable {
                 int rate = searches.get(contestant).next().getAsInt();
                 System.gc();
                 settle(contestant);
-                Series trial = new Contest(List.of(contestant)).measure(1, time, rate).get(contestant);
+                Series trial =
+                        new Contest(List.of(contestant)).measure(1, time, rate).get(contestant);
                 searches.put(contestant, searches.get(contestant).after(rate, noteIfSustained(contestant, trial)));
             }
             order = new ArrayList<>(order.reversed());

@@ -19,18 +19,18 @@ record Series(int pace, List<Sample> rounds) {
         return rounds.stream().reduce(Sample.none(), Sample::plus);
     }
 
-    Reading read(ToDoubleFunction<Sample> figure) {
-        return new Reading(
+    Score read(ToDoubleFunction<Sample> figure) {
+        return new Score(
                 figure.applyAsDouble(sum()),
                 rounds.stream().map(figure::applyAsDouble).toList());
     }
 
     /** Reads a figure that holds only at the pace. All rounds together decide whether the system has kept up. */
-    Reading readAtPace(ToDoubleFunction<Sample> figure) {
-        return sum().sustains(pace) ? read(figure) : Reading.NOT_SUSTAINED;
+    Score readAtPace(ToDoubleFunction<Sample> figure) {
+        return sum().sustains(pace) ? read(figure) : Score.NOT_SUSTAINED;
     }
 
-    Reading latencyMicros(int percentile) {
+    Score latencyMicros(int percentile) {
         return readAtPace(sample -> sample.latencyMicros(percentile));
     }
 }

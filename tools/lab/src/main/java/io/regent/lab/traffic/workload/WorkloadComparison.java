@@ -151,8 +151,8 @@ public final class WorkloadComparison {
             // Kafka starts first and so settles for longer, which is to its advantage.
             for (DrilledSystem system : plan.systems.reversed()) {
                 if (setup.secure() && system instanceof DrilledSystem.Quorum) {
-                    out.println(
-                            system.name() + " skips the workloads with TLS, because its local cluster cannot be secured");
+                    out.println(system.name()
+                            + " skips the workloads with TLS, because its local cluster cannot be secured");
                 } else {
                     attempt(system.name(), "start", () -> clusters.putFirst(system.name(), start(system, shape)));
                 }
@@ -259,7 +259,8 @@ public final class WorkloadComparison {
             out.println(label + ": warming up");
             trial.warmUp(plan.warmUp);
             out.println(label + ": measuring");
-            withFloor(List.of(workload), floor -> trial.measure(plan.time, floor, failures(WorkloadReport.FLOOR, label)));
+            withFloor(
+                    List.of(workload), floor -> trial.measure(plan.time, floor, failures(WorkloadReport.FLOOR, label)));
             addFigures(workload, trial.contestants());
         }
     }

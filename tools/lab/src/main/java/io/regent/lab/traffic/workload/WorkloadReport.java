@@ -36,7 +36,7 @@ final class WorkloadReport {
 
     private final List<String> systems;
     private final Optional<String> kafka;
-    private final Map<Workload, Map<String, Map<Figure, Reading>>> results = new EnumMap<>(Workload.class);
+    private final Map<Workload, Map<String, Map<Figure, Score>>> results = new EnumMap<>(Workload.class);
     private final List<String> failures = new ArrayList<>();
 
     /**
@@ -48,7 +48,7 @@ final class WorkloadReport {
         this.kafka = kafka;
     }
 
-    void add(Workload workload, String system, Map<Figure, Reading> figures) {
+    void add(Workload workload, String system, Map<Figure, Score> figures) {
         results.computeIfAbsent(workload, absent -> new LinkedHashMap<>()).put(system, figures);
     }
 
@@ -70,7 +70,10 @@ final class WorkloadReport {
         return workloads.stream()
                 .filter(results::containsKey)
                 .map(workload -> Block.section(
-                        workload.label(), workload.label() + ": " + workload.description(), figures(workload), ratios(workload)))
+                        workload.label(),
+                        workload.label() + ": " + workload.description(),
+                        figures(workload),
+                        ratios(workload)))
                 .toList();
     }
 
@@ -105,8 +108,8 @@ final class WorkloadReport {
     private Cell cell(Workload workload, String system, Figure figure) {
         boolean isRate = figure == Figure.SUSTAINED || figure == Figure.THROUGHPUT;
         return value(workload, system, figure)
-                .map(value ->
-                        Cell.text(text(value) + (isRate && areClientsTheLimit(workload, system) ? ", clients' limit" : "")))
+                .map(value -> Cell.text(
+                        text(value) + (isRate && areClientsTheLimit(workload, system) ? ", clients' limit" : "")))
                 .orElse(Cell.NONE);
     }
 
@@ -136,31 +139,53 @@ final class WorkloadReport {
                 .toList();
     }
 
-    private Optional<Reading> reading(Workload workload, String system, Figure figure) {
+    private Optional<Score> score(Workload workload, String system, Figure figure) {
         return Optional.ofNullable(
                 results.get(workload).getOrDefault(system, Map.of()).get(figure));
     }
 
     private Optional<Double> value(Workload workload, String system, Figure figure) {
-        return reading(workload, system, figure).map(Reading::whole);
+        return score(workload, system, figure).map(Score::whole);
     }
 
     /** By which factor the first system is better than a peer. */
     private Optional<Ratio> ratio(Workload workload, String peer, Figure figure) {
-        return reading(workload, systems.getFirst(), figure)
-                .flatMap(own -> reading(workload, peer, figure).flatMap(other -> ratio(figure, own, other)));
+        return score(workload, systems.getFirst(), figure)
+                .flatMap(own -> score(workload, peer, figure).flatMap(other -> ratio(figure, own, other)));
     }
 
-    private static Optional<Ratio> ratio(Figure figure, Reading own, Reading other) {
+    private static Optional<Ratio> ratio(Figure figure, Score own, Score other) {
         return switch (figure) {
             case SUSTAINED, THROUGHPUT, YOUNG_THROUGHPUT -> own.dividedBy(other);
-            case SUSTAINED_CPU, CPU, PACED_CPU, LOW_PACE_P50, LOW_PACE_P99, P50, P99, YOUNG_CPU, YOUNG_P99, IDLE_CPU, RESIDENT -> other.dividedBy(own);
-            case LOAD_CPU, LOAD_CORES, LOAD_BUSY, BUFFER_WAIT, BATCH_RECORDS, DELETED, BUSY, PACED_BUSY, PAUSES, PACED_PAUSES, WARM_UP, COMPILERS, STORED -> Optional.empty();
+            case SUSTAINED_CPU,
+                    CPU,
+                    PACED_CPU,
+                    LOW_PACE_P50,
+                    LOW_PACE_P99,
+                    P50,
+                    P99,
+                    YOUNG_CPU,
+                    YOUNG_P99,
+                    IDLE_CPU,
+                    RESIDENT -> other.dividedBy(own);
+            case LOAD_CPU,
+                    LOAD_CORES,
+                    LOAD_BUSY,
+                    BUFFER_WAIT,
+                    BATCH_RECORDS,
+                    DELETED,
+                    BUSY,
+                    PACED_BUSY,
+                    PAUSES,
+                    PACED_PAUSES,
+                    WARM_UP,
+                    COMPILERS,
+                    STORED -> Optional.empty();
         };
     }
 
     private int rounds(Workload workload, String peer, Figure figure) {
-        return reading(workload, peer, figure).orElseThrow().rounds().size();
+        return score(workload, peer, figure).orElseThrow().rounds().size();
     }
 
     private Cell ratioCell(Workload workload, String peer, Figure figure) {
@@ -177,7 +202,7 @@ final class WorkloadReport {
     }
 
     private static String text(double value) {
-        if (value == Reading.NOT_SUSTAINED.whole()) {
+        if (value == Score.NOT_SUSTAINED.whole()) {
             return "not sustained";
         }
         return value < 100 && value != Math.rint(value)
@@ -196,8 +221,17 @@ final class WorkloadReport {
                 .with("description", workload.description())
                 .with("pace", workload.pace)
                 .with("systems", measured)
-                .with("ratios", withFigures(new Document(), figure -> peer.flatMap(name -> ratio(workload, name, figure)).map(Ratio::median)))
-                .with("comparisons", peers(workload).stream().flatMap(each -> comparisons(workload, each)).toList());
+                .with(
+                        "ratios",
+                        withFigures(
+                                new Document(),
+                                figure -> peer.flatMap(name -> ratio(workload, name, figure))
+                                        .map(Ratio::median)))
+                .with(
+                        "comparisons",
+                        peers(workload).stream()
+                                .flatMap(each -> comparisons(workload, each))
+                                .toList());
     }
 
     private Stream<Document> comparisons(Workload workload, String peer) {

@@ -66,7 +66,7 @@ class ContestTest {
 
         measure(sound);
 
-        assertThat(sound.figures().get(Figure.STORED)).isEqualTo(Reading.of(40));
+        assertThat(sound.figures().get(Figure.STORED)).isEqualTo(Score.of(40));
         assertThat(sound.figures().get(Figure.THROUGHPUT).rounds()).hasSize(4);
         assertThat(failures).isEmpty();
     }
@@ -81,7 +81,7 @@ class ContestTest {
         assertThat(failures).containsExactly("losing: records are missing");
         assertThat(losing.hasFailed()).isTrue();
         assertThat(losing.figures()).isEmpty();
-        assertThat(sound.figures().get(Figure.STORED)).isEqualTo(Reading.of(40));
+        assertThat(sound.figures().get(Figure.STORED)).isEqualTo(Score.of(40));
     }
 
     @Test

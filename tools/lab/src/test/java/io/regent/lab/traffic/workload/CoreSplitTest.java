@@ -26,8 +26,7 @@ class CoreSplitTest {
         assumeTrue(all.size() > 1, "a split needs Linux and two cores");
         Process server = new ProcessBuilder("cat").start();
         try {
-            try (CoreSplit split =
-                    CoreSplit.apply(List.of(server.pid())).orElseThrow()) {
+            try (CoreSplit split = CoreSplit.apply(List.of(server.pid())).orElseThrow()) {
                 assertThat(CoreSplit.allowedCores()).hasSize(split.clientCores());
                 assertThat(coresOf(server))
                         .hasSize(all.size() - split.clientCores())

@@ -18,8 +18,8 @@ class SeriesTest {
     void aSystemThatFallsBehindThePaceHasNoCostAndNoLatencyAtThatPace() {
         Series series = new Series(5_000, List.of(second(4_000, 700)));
 
-        assertThat(series.readAtPace(Sample::cpuMicros)).isEqualTo(Reading.NOT_SUSTAINED);
-        assertThat(series.latencyMicros(99)).isEqualTo(Reading.NOT_SUSTAINED);
+        assertThat(series.readAtPace(Sample::cpuMicros)).isEqualTo(Score.NOT_SUSTAINED);
+        assertThat(series.latencyMicros(99)).isEqualTo(Score.NOT_SUSTAINED);
     }
 
     @Test
@@ -27,6 +27,6 @@ class SeriesTest {
         Series series = new Series(1_000, List.of(second(1_000, 700), second(1_000, 700), second(800, 2_000)));
 
         assertThat(series.readAtPace(Sample::cpuMicros).rounds()).containsExactly(200.0, 200.0, 250.0);
-        assertThat(series.latencyMicros(50)).isEqualTo(new Reading(700, List.of(700.0, 700.0, 2_000.0)));
+        assertThat(series.latencyMicros(50)).isEqualTo(new Score(700, List.of(700.0, 700.0, 2_000.0)));
     }
 }

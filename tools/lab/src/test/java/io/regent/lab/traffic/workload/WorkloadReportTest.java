@@ -30,13 +30,13 @@ class WorkloadReportTest {
 
     /** Adds figures that were measured once. */
     private void add(Workload workload, String system, Map<Figure, Double> figures) {
-        report.add(workload, system, Maps.transformValues(figures, Reading::of));
+        report.add(workload, system, Maps.transformValues(figures, Score::of));
     }
 
     private void addFiveRounds() {
-        Reading own = new Reading(10, List.of(10.0, 10.0, 10.0, 10.0, 10.0));
-        Reading kafka = new Reading(40, List.of(30.0, 10.0, 100.0, 20.0, 40.0));
-        Reading floor = new Reading(5, List.of(5.0, 5.0, 5.0, 5.0, 5.0));
+        Score own = new Score(10, List.of(10.0, 10.0, 10.0, 10.0, 10.0));
+        Score kafka = new Score(40, List.of(30.0, 10.0, 100.0, 20.0, 40.0));
+        Score floor = new Score(5, List.of(5.0, 5.0, 5.0, 5.0, 5.0));
         report.add(Workload.SMALL_3, "floor", Map.of(Figure.CPU, floor));
         report.add(Workload.SMALL_3, "Regent", Map.of(Figure.CPU, own, Figure.THROUGHPUT, kafka));
         report.add(Workload.SMALL_3, "Kafka", Map.of(Figure.CPU, kafka, Figure.THROUGHPUT, own));
@@ -81,7 +81,7 @@ class WorkloadReportTest {
     @Test
     void aPaceThatWasNotSustainedGivesNoLatencyAndNoRatio() throws IOException {
         add(Workload.SMALL_3, "Regent", Map.of(Figure.P99, 800.0));
-        report.add(Workload.SMALL_3, "Kafka", Map.of(Figure.P99, Reading.NOT_SUSTAINED));
+        report.add(Workload.SMALL_3, "Kafka", Map.of(Figure.P99, Score.NOT_SUSTAINED));
 
         assertThat(ReportText.cells(whole())).last().isEqualTo("p99 at 1,500 requests a second, µs|800|not sustained");
         assertThat(firstWorkload().findValuesAsText("p99Micros")).containsExactly("800.0");
@@ -108,7 +108,7 @@ class WorkloadReportTest {
     @Test
     void aPeerThatSustainsNoRateGivesNoRatio() {
         add(Workload.OPENMESSAGING, "Regent", Map.of(Figure.SUSTAINED, 60_000.0));
-        report.add(Workload.OPENMESSAGING, "Kafka", Map.of(Figure.SUSTAINED, Reading.NOT_SUSTAINED));
+        report.add(Workload.OPENMESSAGING, "Kafka", Map.of(Figure.SUSTAINED, Score.NOT_SUSTAINED));
 
         assertThat(ReportText.cells(whole()))
                 .last()

@@ -10,16 +10,16 @@ import java.util.Optional;
  * @param whole the figure of all rounds together
  * @param rounds the figure of each round
  */
-record Reading(double whole, List<Double> rounds) {
+record Score(double whole, List<Double> rounds) {
     /** The rate, latency or cost of a system that did not keep up with the pace. It has no ratio. */
-    static final Reading NOT_SUSTAINED = of(Double.POSITIVE_INFINITY);
+    static final Score NOT_SUSTAINED = of(Double.POSITIVE_INFINITY);
 
     /** A figure that is measured only once. */
-    static Reading of(double value) {
-        return new Reading(value, List.of(value));
+    static Score of(double value) {
+        return new Score(value, List.of(value));
     }
 
-    Optional<Ratio> dividedBy(Reading other) {
+    Optional<Ratio> dividedBy(Score other) {
         return Ratio.of(rounds, other.rounds, whole / other.whole);
     }
 }

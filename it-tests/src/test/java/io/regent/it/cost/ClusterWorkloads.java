@@ -56,7 +56,7 @@ final class ClusterWorkloads {
         return new Workload(name, broker -> broker.connect().repeating(request.apply(broker.manyTopics())));
     }
 
-    private static ApiMessage metadata(List<String> topics) {
+    static ApiMessage metadata(List<String> topics) {
         return new MetadataRequestData()
                 .setTopics(topics.stream()
                         .map(name -> new MetadataRequestTopic().setName(name))

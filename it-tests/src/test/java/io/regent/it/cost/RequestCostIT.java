@@ -53,7 +53,8 @@ class RequestCostIT {
         areas.put("cluster", ClusterWorkloads.all());
         areas.put("groups", GroupWorkloads.all());
         areas.put("security", SecurityWorkloads.all(options));
-        areas.put("records", RecordWorkloads.all());
+        areas.put("reads", ReadWorkloads.all());
+        areas.put("writes", WriteWorkloads.all());
         areas.put("configs", ConfigWorkloads.all());
         areas.put("topics", TopicWorkloads.all());
         return areas;

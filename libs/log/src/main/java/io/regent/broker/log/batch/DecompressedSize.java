@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.zip.DataFormatException;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.DefaultRecordBatch;
@@ -56,8 +57,26 @@ public final class DecompressedSize {
      * @throws InvalidRecordException if it lacks them
      */
     public static void requireDeclaredBytes(RecordBatch batch) {
-        if (batch.isCompressed()) {
+        if (batch.isCompressed() && !hasOnlyTrustedSizes(batch)) {
             var _ = new DecompressedSize(false, Long.MAX_VALUE).read(batch);
+        }
+    }
+
+    /** Confirms that no record of a usual batch needs a proof. That is several times faster than streaming it. */
+    private static boolean hasOnlyTrustedSizes(RecordBatch batch) {
+        if (batch.magic() < RecordBatch.MAGIC_VALUE_V2 || batch.sizeInBytes() >= Decompressor.BUFFER_BYTES) {
+            return false;
+        }
+        try {
+            return Decompressor.read(
+                                    batch.compressionType(),
+                                    payloadOf(batch),
+                                    plain -> RecordWalk.largestSize(plain, batch.countOrNull()))
+                            .orElse(Long.MAX_VALUE)
+                    <= TRUSTED_BYTES;
+        } catch (IOException | DataFormatException | RuntimeException | Error e) {
+            // The stream meets the same fault, and judges it.
+            return false;
         }
     }
 
@@ -98,14 +117,17 @@ public final class DecompressedSize {
     }
 
     private static InputStream decompressed(RecordBatch batch) {
-        ByteBuffer bytes = ByteBuffer.allocate(batch.sizeInBytes());
-        batch.writeTo(bytes);
-        ByteBuffer payload = batch.magic() < RecordBatch.MAGIC_VALUE_V2
-                ? new LegacyRecord(bytes.position(Records.LOG_OVERHEAD).slice()).value()
-                : bytes.position(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
         return Compression.of(batch.compressionType())
                 .build()
-                .wrapForInput(payload, batch.magic(), DecompressionBuffers.SHARED);
+                .wrapForInput(payloadOf(batch), batch.magic(), DecompressionBuffers.SHARED);
+    }
+
+    private static ByteBuffer payloadOf(RecordBatch batch) {
+        ByteBuffer bytes = ByteBuffer.allocate(batch.sizeInBytes());
+        batch.writeTo(bytes);
+        return batch.magic() < RecordBatch.MAGIC_VALUE_V2
+                ? new LegacyRecord(bytes.position(Records.LOG_OVERHEAD).slice()).value()
+                : bytes.position(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
     }
 
     private void readAll(InputStream records, RecordBatch batch) throws IOException {

@@ -61,6 +61,26 @@ final class RecordWalk {
         return walk.position == bytes.limit() ? max : DECLINED;
     }
 
+    /**
+     * Returns the largest size that one of the first {@code count} records declares. It reads nothing else of them.
+     *
+     * @throws IndexOutOfBoundsException when a size leads out of the bytes
+     * @throws IllegalArgumentException on a number that is too long, or a negative size
+     */
+    static int largestSize(ByteBuffer bytes, int count) {
+        RecordWalk walk = new RecordWalk(bytes);
+        int largest = 0;
+        for (int index = 0; index < count; index++) {
+            int size = walk.readInt();
+            if (size < 0) {
+                throw new IllegalArgumentException("A record has a negative size");
+            }
+            largest = Math.max(largest, size);
+            walk.position += size;
+        }
+        return largest;
+    }
+
     /** Whether a log with this configuration accepts such a record. */
     static boolean isAllowed(boolean hasKey, long timestamp, LogConfig config, long nowMs) {
         return (hasKey || !config.compact)

@@ -133,7 +133,7 @@ public final class FlushProgress implements Writeback.Log {
     void flush(long offset) throws IOException {
         long from = recoveryPoint;
         if (from <= offset) {
-            flush(from, offset, this::flushWithIndexes);
+            flush(from, offset, segment -> flushWithIndexes(segment, from));
         }
     }
 
@@ -173,12 +173,12 @@ public final class FlushProgress implements Writeback.Log {
     }
 
     void flushUnlessRemoved(LogSegment segment) throws IOException {
-        flushUnlessRemoved(segment, this::flushWithIndexes);
+        flushUnlessRemoved(segment, each -> flushWithIndexes(each, 0));
     }
 
-    private void flushWithIndexes(LogSegment segment) throws IOException {
+    private void flushWithIndexes(LogSegment segment, long flushedEnd) throws IOException {
         if (segment.equals(store.active())) {
-            ActiveSegmentFlush.run(segment);
+            ActiveSegmentFlush.run(segment, flushedEnd);
         } else {
             segment.flush();
         }

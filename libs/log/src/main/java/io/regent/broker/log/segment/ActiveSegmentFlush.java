@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 import org.apache.kafka.storage.internals.log.LogSegment;
+import org.apache.kafka.storage.internals.log.OffsetIndex;
 
 /**
  * Flushes a segment while appends to it continue. {@link LogSegment#flush} holds the lock of each index until the disk
@@ -19,11 +20,22 @@ public final class ActiveSegmentFlush {
 
     private ActiveSegmentFlush() {}
 
-    public static void run(LogSegment segment) throws IOException {
+    /**
+     * Flushes the records, and each index that may have changed.
+     *
+     * @param flushedEnd the offset below which the entries of the offset index are known to be on the disk
+     */
+    public static void run(LogSegment segment, long flushedEnd) throws IOException {
         long startNs = System.nanoTime();
         segment.log().flush();
-        Utils.flushFileIfExists(segment.offsetIndexFile().toPath());
-        Utils.flushFileIfExists(segment.timeIndexFile().toPath());
+        // An append adds to the time index only when it adds to the offset index, which few small appends do.
+        boolean hasNewEntries =
+                !(MappingSegment.mapped(segment, segment.offsetIndexFile()).orElse(null) instanceof OffsetIndex index)
+                        || index.lastOffset() >= flushedEnd;
+        if (hasNewEntries) {
+            Utils.flushFileIfExists(segment.offsetIndexFile().toPath());
+            Utils.flushFileIfExists(segment.timeIndexFile().toPath());
+        }
         segment.txnIndex().flush();
         FLUSHES.update(System.nanoTime() - startNs, TimeUnit.NANOSECONDS);
     }

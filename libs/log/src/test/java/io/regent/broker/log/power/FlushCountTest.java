@@ -90,6 +90,22 @@ class FlushCountTest implements FileCalls.Listener {
         assertThat(flushed).contains(".snapshot");
     }
 
+    @Test
+    void aFlushIncludesTheIndexesOnlyIfTheyHaveNewEntries() {
+        assertThat(flushesOfLogAfter(100)).contains(".log", ".index", ".timeindex");
+        assertThat(flushesOfLogAfter(5_000)).containsExactly(".log");
+        // The batch that follows index.interval.bytes gets an entry.
+        assertThat(flushesOfLogAfter(100)).containsExactly(".log", ".index", ".timeindex");
+        assertThat(flushesOfLogAfter(100)).containsExactly(".log");
+    }
+
+    private List<String> flushesOfLogAfter(int appendedBytes) {
+        LogFixture.append(broker.log(), LogFixture.batch("v".repeat(appendedBytes)));
+        flushed.clear();
+        FileCalls.during(broker.log()::flush, this);
+        return List.copyOf(flushed);
+    }
+
     private void appendIdempotent() {
         LogFixture.append(broker.log(), LogFixture.idempotent(7, 0, 0, new SimpleRecord(1, new byte[1])));
     }

@@ -28,7 +28,8 @@ final class Batches {
                     for (int i = 0; i < value.length / 2; i++) {
                         value[i] = (byte) random.nextInt('a', 'z');
                     }
-                    byte[] key = ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+                    byte[] key =
+                            ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
                     return new SimpleRecord(nowMs, key, value);
                 })
                 .toArray(SimpleRecord[]::new);
@@ -51,7 +52,8 @@ final class Batches {
         List<PartitionProduceData> all = IntStream.range(0, partitions)
                 .mapToObj(index -> new PartitionProduceData().setIndex(index).setRecords(batch))
                 .toList();
-        ProduceRequestData request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(Broker.TIMEOUT_MS);
+        ProduceRequestData request =
+                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(Broker.TIMEOUT_MS);
         request.topicData().add(new TopicProduceData().setName(topic).setPartitionData(all));
         return request;
     }

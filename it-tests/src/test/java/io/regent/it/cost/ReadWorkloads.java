@@ -1,12 +1,11 @@
 package io.regent.it.cost;
 
-import java.time.Duration;
-import org.awaitility.Awaitility;
 import static io.regent.it.cost.Batches.batch;
 import static io.regent.it.cost.Batches.write;
 
 import io.regent.it.cost.Workload.Operation;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +25,6 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -38,6 +35,7 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.awaitility.Awaitility;
 
 /** The workloads that read records and look up offsets. */
 final class ReadWorkloads {
@@ -79,7 +77,8 @@ final class ReadWorkloads {
     private static Workload ofAllPartitions(String name, long timestamp) {
         return new Workload(
                 name,
-                broker -> broker.connect().repeating(offsets(broker.manyTopics(), Broker.PARTITIONS_OF_EACH, timestamp)));
+                broker ->
+                        broker.connect().repeating(offsets(broker.manyTopics(), Broker.PARTITIONS_OF_EACH, timestamp)));
     }
 
     private static ListOffsetsRequestData offsets(List<String> topics, int partitions, long timestamp) {
@@ -210,7 +209,8 @@ final class ReadWorkloads {
                 .setTopic(name)
                 .setTopicId(id)
                 .setPartitions(IntStream.range(0, partitions)
-                        .mapToObj(index -> new FetchPartition().setPartition(index).setPartitionMaxBytes(maxBytes))
+                        .mapToObj(index ->
+                                new FetchPartition().setPartition(index).setPartitionMaxBytes(maxBytes))
                         .toList());
     }
 }

@@ -158,7 +158,8 @@ final class WriteWorkloads {
                     .setTimeoutMs(Broker.TIMEOUT_MS)
                     .setTopics(List.of(new DeleteRecordsTopic()
                             .setName("trimmed")
-                            .setPartitions(List.of(new DeleteRecordsPartition().setOffset(offset.incrementAndGet()))))));
+                            .setPartitions(
+                                    List.of(new DeleteRecordsPartition().setOffset(offset.incrementAndGet()))))));
         };
     }
 

@@ -195,11 +195,11 @@ public final class MetadataCache {
      * @return the partitions that still have no leader when the wait ends. The future never fails.
      */
     public CompletableFuture<Set<TopicPartition>> awaitLeaders(Collection<TopicPartition> partitions, long timeoutMs) {
-        Set<TopicPartition> wanted = Set.copyOf(partitions);
+        List<TopicPartition> wanted = List.copyOf(partitions);
         return await(now -> missing(wanted, now).isEmpty(), timeoutMs).thenApply(now -> missing(wanted, now));
     }
 
-    private static Set<TopicPartition> missing(Set<TopicPartition> partitions, MetadataSnapshot now) {
+    private static Set<TopicPartition> missing(List<TopicPartition> partitions, MetadataSnapshot now) {
         return partitions.stream()
                 .filter(partition -> now.partition(partition)
                         .filter(PartitionMetadata::hasLeader)

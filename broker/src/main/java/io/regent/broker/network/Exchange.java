@@ -95,7 +95,7 @@ final class Exchange implements Request.Responder {
      */
     Request parse() {
         entries = RequestDecoder.check(context, body);
-        request = connection.decoder().decode(context, body, this);
+        request = connection.decoder().decode(context, body, entries, this);
         body = null;
         usage.parsed(context.header);
         log = RequestLog.begin(this);

@@ -1,6 +1,7 @@
 package io.regent.broker.network;
 
 import io.regent.broker.group.message.Kafka4Request;
+import io.regent.broker.network.decode.LongListParser;
 import io.regent.broker.network.decode.RequestSanityCheck;
 import io.regent.broker.network.login.SecuritySettings;
 import io.regent.broker.protocol.Kafka4Api;
@@ -122,15 +123,16 @@ final class RequestDecoder {
     /**
      * Parses the body, on the handler thread.
      *
+     * @param entries the result of {@link #check}
      * @throws InvalidRequestException when it does not fit the header's api key and version
      */
-    Request decode(RequestContext context, ByteBuffer body, Request.Responder responder) {
+    Request decode(RequestContext context, ByteBuffer body, int entries, Request.Responder responder) {
         AbstractRequest parsed;
         try {
             Optional<Kafka4Api> api = Kafka4Api.of(context.header);
             parsed = api.isPresent()
                     ? Kafka4Request.parse(api.get(), context.apiVersion(), body)
-                    : context.parseRequest(body).request;
+                    : LongListParser.parse(context, body, entries);
         } catch (RuntimeException e) {
             throw new InvalidRequestException(reasonOf(e), e);
         }

@@ -168,6 +168,6 @@ class RequestDecoderTest {
     private Request decode(ByteBuffer frame) {
         RequestContext context = decoder.header(frame);
         RequestDecoder.check(context, frame);
-        return decoder.decode(context, frame, null);
+        return decoder.decode(context, frame, 0, null);
     }
 }

@@ -15,9 +15,11 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Utils;
 
 /** A blocking client over one raw socket, which can also send what no client should. One thread at a time. */
 public final class TestClient implements AutoCloseable {
@@ -104,6 +106,17 @@ public final class TestClient implements AutoCloseable {
         var _ = ResponseHeader.parse(frame, (short) 1);
         response.read(new ByteBufferAccessor(frame), (short) version);
         return response;
+    }
+
+    /** Sends a body as it is, and returns the body of the response without parsing it. */
+    public ByteBuffer call(RequestHeader header, ByteBuffer body) throws IOException {
+        byte[] head = Utils.toArray(MessageUtil.toByteBuffer(header.data(), header.headerVersion()));
+        out.writeInt(head.length + body.remaining());
+        out.write(head);
+        out.write(body.array(), body.arrayOffset() + body.position(), body.remaining());
+        ByteBuffer frame = receiveFrame();
+        var _ = ResponseHeader.parse(frame, header.toResponseHeader().headerVersion());
+        return frame;
     }
 
     void skip(int bytes) throws IOException {

@@ -1,6 +1,7 @@
 package io.regent.broker.api.config;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -84,14 +85,13 @@ record ConfigChange(List<Op> ops) implements ConfigAlterations.Alteration {
                 case DELETE -> after.remove(op.key);
                 case APPEND -> {
                     List<String> elements = elements(after, op, definitions, "append");
-                    split(op.value).stream()
-                            .filter(added -> !elements.contains(added))
-                            .forEach(elements::add);
+                    Set<String> present = new HashSet<>(elements);
+                    split(op.value).stream().filter(present::add).forEach(elements::add);
                     after.put(op.key, String.join(",", elements));
                 }
                 case SUBTRACT -> {
                     List<String> elements = elements(after, op, definitions, "subtract");
-                    elements.removeAll(split(op.value));
+                    elements.removeAll(new HashSet<>(split(op.value)));
                     after.put(op.key, String.join(",", elements));
                 }
             }

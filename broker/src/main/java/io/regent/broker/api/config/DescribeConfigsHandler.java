@@ -1,5 +1,6 @@
 package io.regent.broker.api.config;
 
+import io.regent.broker.api.routing.Repetitions;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.metadata.MetadataCache;
@@ -53,6 +54,7 @@ public record DescribeConfigsHandler(
         Function<DescribeConfigsResource, CompletableFuture<List<DescribeConfigsResourceResult>>> entriesOf =
                 resource -> entries(resource, data, topics, ofTopics, ofGroups);
         List<CompletableFuture<DescribeConfigsResult>> results = data.resources().stream()
+                .filter(new Repetitions()::admits)
                 .map(resource -> describe(resource, request.access(), entriesOf))
                 .toList();
         topics.start();

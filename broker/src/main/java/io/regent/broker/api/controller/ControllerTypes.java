@@ -1,5 +1,6 @@
 package io.regent.broker.api.controller;
 
+import io.regent.broker.protocol.ErrorResponses;
 import io.regent.controller.core.event.ErrorCode;
 import io.regent.controller.core.event.Outcome;
 import io.regent.metadata.TopicId;
@@ -19,7 +20,9 @@ public final class ControllerTypes {
         if (outcome.isOk()) {
             return null;
         }
-        return outcome.message().isEmpty() ? error(outcome.error()).message() : outcome.message();
+        return outcome.message().isEmpty()
+                ? error(outcome.error()).message()
+                : ErrorResponses.shortened(outcome.message());
     }
 
     public static Uuid uuid(TopicId id) {

@@ -1,6 +1,7 @@
 package io.regent.broker.api.group;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Repetitions;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.group.GroupRequests;
@@ -43,7 +44,8 @@ public record GroupAdminHandler(GroupRequests groups) {
     private void describe(Request request) {
         DescribeGroupsRequest body = request.body(DescribeGroupsRequest.class);
         Access access = request.access();
-        List<String> names = body.data().groups();
+        List<String> names =
+                body.data().groups().stream().filter(new Repetitions()::admits).toList();
         Predicate<String> visible =
                 access.allowsEach(AclOperation.DESCRIBE, ResourceType.GROUP, names, Function.identity());
         Responses.sendWhenDone(

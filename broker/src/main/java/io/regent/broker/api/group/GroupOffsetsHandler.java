@@ -1,6 +1,7 @@
 package io.regent.broker.api.group;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Repetitions;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.group.GroupRequests;
@@ -8,6 +9,8 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.protocol.DeletedOffsets;
+import io.regent.broker.protocol.KeyedLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +102,7 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
 
     private void fetch(Request request) {
         OffsetFetchRequest body = request.body(OffsetFetchRequest.class);
-        List<CompletableFuture<OffsetFetchResponseGroup>> fetched = body.groups().stream()
+        List<CompletableFuture<OffsetFetchResponseGroup>> fetched = withFewRepetitions(body.groups()).stream()
                 .map(group -> fetch(group, body, request.access()))
                 .toList();
         Responses.sendWhenDone(
@@ -107,6 +110,26 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
                 request,
                 done -> new OffsetFetchResponse(
                         fetched.stream().map(CompletableFuture::join).toList(), body.version()));
+    }
+
+    /** Drops the repetitions of whole groups and of single partitions, whose metadata may have kilobytes. */
+    private static List<OffsetFetchRequestGroup> withFewRepetitions(List<OffsetFetchRequestGroup> groups) {
+        record Offset(String group, String topic, int partition) {}
+        Repetitions repetitions = new Repetitions();
+        List<OffsetFetchRequestGroup> served = new ArrayList<>();
+        for (OffsetFetchRequestGroup group : groups) {
+            if (group.topics() != null) {
+                for (var topic : group.topics()) {
+                    topic.setPartitionIndexes(topic.partitionIndexes().stream()
+                            .filter(number -> repetitions.admits(new Offset(group.groupId(), topic.name(), number)))
+                            .toList());
+                }
+                served.add(group);
+            } else if (repetitions.admits(group.groupId())) {
+                served.add(group);
+            }
+        }
+        return served;
     }
 
     private CompletableFuture<OffsetFetchResponseGroup> fetch(
@@ -170,23 +193,24 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
 
     private void delete(Request request) {
         OffsetDeleteRequest body = request.body(OffsetDeleteRequest.class);
-        OffsetDeleteResponse.Builder response = new OffsetDeleteResponse.Builder();
+        DeletedOffsets response = new DeletedOffsets();
         OffsetDeleteRequestData deletion = new OffsetDeleteRequestData()
                 .setGroupId(body.data().groupId())
                 .setTopics(knownDeletions(body.data(), request.access(), response));
         Responses.sendWhenDone(
                 groups.deleteOffsets(request.context(), deletion),
                 request,
-                result -> response.merge(result).build());
+                result -> new OffsetDeleteResponse(response.with(result)));
     }
 
     private OffsetDeleteRequestTopicCollection knownDeletions(
-            OffsetDeleteRequestData data, Access access, OffsetDeleteResponse.Builder response) {
+            OffsetDeleteRequestData data, Access access, DeletedOffsets response) {
         Predicate<String> readable =
                 access.allowsEach(AclOperation.READ, ResourceType.TOPIC, data.topics(), OffsetDeleteRequestTopic::name);
-        OffsetPartitionFilter filter = new OffsetPartitionFilter(metadata, readable, response::addPartition);
+        OffsetPartitionFilter filter = new OffsetPartitionFilter(metadata, readable, response::add);
 
-        OffsetDeleteRequestTopicCollection known = new OffsetDeleteRequestTopicCollection();
+        OffsetDeleteRequestTopicCollection known = new OffsetDeleteRequestTopicCollection(
+                KeyedLists.roomFor(data.topics().size()));
         for (OffsetDeleteRequestTopic topic : data.topics()) {
             List<OffsetDeleteRequestPartition> partitions =
                     filter.accepted(topic.name(), topic.partitions(), OffsetDeleteRequestPartition::partitionIndex);

@@ -5,6 +5,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.protocol.KeyedLists;
 import io.regent.broker.replica.serving.RecordDeletion;
 import java.util.HashMap;
 import java.util.Map;
@@ -69,7 +70,11 @@ public record DeleteRecordsHandler(RecordDeletion deletion, MetadataCache metada
                 topic = new DeleteRecordsTopicResult().setName(id.topic());
                 response.topics().add(topic);
             }
-            topic.partitions().add(result);
+            topic.partitions()
+                    .add(KeyedLists.deletedRecords()
+                            .setPartitionIndex(result.partitionIndex())
+                            .setLowWatermark(result.lowWatermark())
+                            .setErrorCode(result.errorCode()));
         });
         return new DeleteRecordsResponse(response);
     }

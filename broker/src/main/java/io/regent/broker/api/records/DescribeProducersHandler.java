@@ -1,5 +1,6 @@
 package io.regent.broker.api.records;
 
+import io.regent.broker.api.routing.Repetitions;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.replica.PartitionRegistry;
@@ -35,11 +36,14 @@ public record DescribeProducersHandler(PartitionRegistry partitions) implements 
         List<TopicResponse> topics = new ArrayList<>();
         Predicate<String> readable = request.access()
                 .allowsEach(AclOperation.READ, ResourceType.TOPIC, body.data().topics(), TopicRequest::name);
+        Repetitions repetitions = new Repetitions();
         for (TopicRequest topic : body.data().topics()) {
             topics.add(new TopicResponse()
                     .setName(topic.name())
                     .setPartitions(topic.partitionIndexes().stream()
-                            .map(partition -> describe(new TopicPartition(topic.name(), partition), readable))
+                            .map(partition -> new TopicPartition(topic.name(), partition))
+                            .filter(repetitions::admits)
+                            .map(id -> describe(id, readable))
                             .toList()));
         }
         request.reply(new DescribeProducersResponse(new DescribeProducersResponseData().setTopics(topics)));

@@ -3,6 +3,7 @@ package io.regent.broker.api.records;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.protocol.KeyedLists;
 import io.regent.broker.replica.OffsetTags;
 import io.regent.broker.replica.serving.OffsetQueries;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.RecordBatch;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
@@ -32,7 +34,9 @@ public record OffsetForLeaderEpochHandler(OffsetQueries offsets) implements Requ
     @Override
     public void handle(Request request) {
         OffsetsForLeaderEpochRequest body = request.body(OffsetsForLeaderEpochRequest.class);
-        OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+        OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData()
+                .setTopics(new OffsetForLeaderTopicResultCollection(
+                        KeyedLists.roomFor(body.data().topics().size())));
         Access access = request.access();
         boolean isBroker = access.unaudited().allowsOnCluster(AclOperation.CLUSTER_ACTION);
         Predicate<String> visible = isBroker

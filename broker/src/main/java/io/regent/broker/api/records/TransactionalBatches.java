@@ -1,6 +1,7 @@
 package io.regent.broker.api.records;
 
 import io.regent.broker.coordination.TransactionVerifier;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -38,7 +39,8 @@ record TransactionalBatches(ProducerIdAndEpoch producer, Map<TopicPartition, Int
                     "The transactional records belong to more than one producer: " + producers);
         }
         return new TransactionalBatches(
-                producers.stream().findAny().orElse(ProducerIdAndEpoch.NONE), Map.copyOf(firstSequences));
+                producers.stream().findAny().orElse(ProducerIdAndEpoch.NONE),
+                Collections.unmodifiableMap(firstSequences));
     }
 
     /**

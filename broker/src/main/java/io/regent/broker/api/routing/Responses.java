@@ -1,6 +1,7 @@
 package io.regent.broker.api.routing;
 
 import io.regent.broker.network.Request;
+import io.regent.broker.protocol.ErrorResponses;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -52,7 +53,11 @@ public final class Responses {
         } catch (RuntimeException refused) {
             done = CompletableFuture.failedFuture(refused);
         }
-        return done.handle(
-                (_, failure) -> failure == null ? ApiError.NONE : refusal.apply(Errors.maybeUnwrapException(failure)));
+        return done.handle((_, failure) ->
+                failure == null ? ApiError.NONE : shortened(refusal.apply(Errors.maybeUnwrapException(failure))));
+    }
+
+    private static ApiError shortened(ApiError error) {
+        return new ApiError(error.error(), ErrorResponses.shortened(error.message()));
     }
 }

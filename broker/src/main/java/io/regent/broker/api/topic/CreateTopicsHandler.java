@@ -10,6 +10,7 @@ import io.regent.broker.api.routing.Responses;
 import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.protocol.KeyedLists;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ControllerResponse.CreatedTopic;
@@ -116,7 +117,8 @@ public record CreateTopicsHandler(
     }
 
     private CreateTopicsResponse response(ControllerResponse.TopicsCreated reply, Set<String> late) {
-        CreatableTopicResultCollection results = new CreatableTopicResultCollection();
+        CreatableTopicResultCollection results = new CreatableTopicResultCollection(
+                KeyedLists.roomFor(reply.topics().size()));
         SharedEntries<CreatableTopicConfigs> shared = new SharedEntries<>(entries::ofNewTopic);
         for (CreatedTopic topic : reply.topics()) {
             results.add(result(topic, late.contains(topic.name()), shared));

@@ -7,6 +7,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.protocol.KeyedLists;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ControllerResponse.DeletedTopic;
@@ -86,7 +87,7 @@ public record DeleteTopicsHandler(LocalController controller, MetadataCache meta
             ControllerResponse.TopicsDeleted reply, MetadataSnapshot now, DeleteTopicsRequest body) {
         DeletableTopicResultCollection results = new DeletableTopicResultCollection();
         for (DeletedTopic topic : reply.topics()) {
-            DeletableTopicResult result = new DeletableTopicResult()
+            DeletableTopicResult result = KeyedLists.deletedTopic()
                     .setName(topic.name().isEmpty() ? null : topic.name())
                     .setTopicId(ControllerTypes.uuid(topic.id()));
             if (topic.outcome().isOk() && now.contains(topic.name())) {
@@ -101,7 +102,7 @@ public record DeleteTopicsHandler(LocalController controller, MetadataCache meta
         }
         body.topics().stream()
                 .filter(DeleteTopicsHandler::namesNothing)
-                .forEach(topic -> results.add(new DeletableTopicResult()
+                .forEach(topic -> results.add(KeyedLists.deletedTopic()
                         .setName(topic.name())
                         .setErrorCode(
                                 (topic.name() == null ? Errors.INVALID_REQUEST : Errors.UNKNOWN_TOPIC_OR_PARTITION)

@@ -15,6 +15,7 @@ import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Outcome;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -110,7 +111,7 @@ public record ElectLeadersHandler(
     private void forward(
             Request request, ControllerRequests.ElectLeaders election, MetadataSnapshot before, int timeoutMs) {
         Set<PartitionId> named = election.partitions().orElseGet(() -> allPartitions(before));
-        Set<PartitionId> needed = Set.copyOf(Sets.filter(named, id -> !isKnown(id, election.type(), before)));
+        Set<PartitionId> needed = new HashSet<>(Sets.filter(named, id -> !isKnown(id, election.type(), before)));
         Responses.whenDone(
                 forwarder.elect(election.partitions().isPresent() ? named : needed, needed, timeoutMs),
                 request,

@@ -13,6 +13,7 @@ import io.regent.broker.metadata.TopicMetadata;
 import io.regent.broker.metadata.UnannouncedTopics;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
+import io.regent.broker.protocol.KeyedLists;
 import io.regent.common.Blocking;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -133,6 +134,7 @@ public final class MetadataHandler {
         return body.data().topics().stream()
                 .map(topic -> nameOf(topic, now))
                 .flatMap(Optional::stream)
+                .distinct()
                 .toList();
     }
 
@@ -248,7 +250,7 @@ public final class MetadataHandler {
     }
 
     private static MetadataResponseTopic erroneous(Errors error, String name, Uuid id) {
-        return new MetadataResponseTopic()
+        return KeyedLists.refusedTopic()
                 .setErrorCode(error.code())
                 .setName(name)
                 .setTopicId(id)

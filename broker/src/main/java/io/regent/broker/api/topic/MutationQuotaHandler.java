@@ -5,14 +5,16 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.metadata.TopicMetadata;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.protocol.KeyedLists;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
@@ -46,34 +48,32 @@ public record MutationQuotaHandler(RequestHandler handler, MetadataCache metadat
         // Only valid creations count, so they are validated first.
         switch (request.body()) {
             case CreateTopicsRequest body
-            when !body.data().validateOnly() ->
+            when !body.data().validateOnly() -> {
+                CreateTopicsRequest trial = RequestParts.of(body, _ -> true);
+                trial.data().setValidateOnly(true);
                 request.continueWhen(
-                        pass(
-                                request,
-                                new CreateTopicsRequest(body.data().duplicate().setValidateOnly(true), body.version()),
-                                CreateTopicsResponse.class),
+                        pass(request, trial, CreateTopicsResponse.class),
                         validated -> createTopics(request, body, validated));
+            }
             case CreatePartitionsRequest body
-            when !body.data().validateOnly() ->
+            when !body.data().validateOnly() -> {
+                CreatePartitionsRequest trial = RequestParts.of(body, _ -> true);
+                trial.data().setValidateOnly(true);
                 request.continueWhen(
-                        pass(
-                                request,
-                                new CreatePartitionsRequest.Builder(
-                                                body.data().duplicate().setValidateOnly(true))
-                                        .build(body.version()),
-                                CreatePartitionsResponse.class),
+                        pass(request, trial, CreatePartitionsResponse.class),
                         validated -> createPartitions(request, body, validated));
+            }
             case DeleteTopicsRequest body -> deleteTopics(request, body);
             default -> handler.handle(request);
         }
     }
 
     private void createTopics(Request request, CreateTopicsRequest body, CreateTopicsResponse validated) {
-        CreateTopicsRequestData admitted = body.data().duplicate();
+        Set<String> exceeding = new HashSet<>();
         List<CreatableTopicResult> refused = new ArrayList<>();
         for (CreatableTopicResult topic : validated.data().topics()) {
             if (topic.errorCode() == Errors.NONE.code() && !request.admitMutation(topic.numPartitions())) {
-                admitted.topics().remove(admitted.topics().find(topic.name()));
+                exceeding.add(topic.name());
                 refused.add(new CreatableTopicResult()
                         .setName(topic.name())
                         .setErrorCode(EXCEEDED.code())
@@ -81,7 +81,7 @@ public record MutationQuotaHandler(RequestHandler handler, MetadataCache metadat
             }
         }
         Responses.sendWhenDone(
-                pass(request, new CreateTopicsRequest(admitted, body.version()), CreateTopicsResponse.class),
+                pass(request, RequestParts.of(body, name -> !exceeding.contains(name)), CreateTopicsResponse.class),
                 request,
                 response -> {
                     response.data().topics().addAll(refused);
@@ -90,21 +90,20 @@ public record MutationQuotaHandler(RequestHandler handler, MetadataCache metadat
     }
 
     private void createPartitions(Request request, CreatePartitionsRequest body, CreatePartitionsResponse validated) {
-        CreatePartitionsRequestData admitted = body.data().duplicate();
+        Set<String> exceeding = new HashSet<>();
+        Map<String, Integer> counts = new HashMap<>();
+        body.data().topics().forEach(topic -> counts.put(topic.name(), topic.count()));
         List<CreatePartitionsTopicResult> refused = new ArrayList<>();
         for (CreatePartitionsTopicResult result : validated.data().results()) {
-            CreatePartitionsTopic topic = admitted.topics().find(result.name());
+
             if (result.errorCode() == Errors.NONE.code()
-                    && !request.admitMutation(Math.max(0, topic.count() - partitionsOf(topic.name())))) {
-                admitted.topics().remove(topic);
+                    && !request.admitMutation(Math.max(0, counts.get(result.name()) - partitionsOf(result.name())))) {
+                exceeding.add(result.name());
                 refused.add(result.setErrorCode(EXCEEDED.code()).setErrorMessage(EXCEEDED.message()));
             }
         }
         Responses.sendWhenDone(
-                pass(
-                        request,
-                        new CreatePartitionsRequest.Builder(admitted).build(body.version()),
-                        CreatePartitionsResponse.class),
+                pass(request, RequestParts.of(body, name -> !exceeding.contains(name)), CreatePartitionsResponse.class),
                 request,
                 response -> {
                     response.data()
@@ -124,7 +123,7 @@ public record MutationQuotaHandler(RequestHandler handler, MetadataCache metadat
                     : topic.name();
             int partitions = partitionsOf(name);
             if (partitions > 0 && !request.admitMutation(partitions)) {
-                refused.add(new DeletableTopicResult()
+                refused.add(KeyedLists.deletedTopic()
                         .setName(name)
                         .setTopicId(topic.topicId())
                         .setErrorCode(EXCEEDED.code()));

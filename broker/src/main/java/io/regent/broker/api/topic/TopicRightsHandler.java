@@ -6,6 +6,7 @@ import io.regent.broker.metadata.MetadataSnapshot;
 import io.regent.broker.network.Access;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
+import io.regent.broker.protocol.KeyedLists;
 import io.regent.controller.core.event.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,11 +21,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
-import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -94,9 +93,8 @@ public record TopicRightsHandler(
         Predicate<String> describable = request.access()
                 .unaudited()
                 .allowsEach(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, names, Function.identity());
-        CreateTopicsRequestData allowed = body.data().duplicate();
-        allowed.topics().removeIf(topic -> !creatable.test(topic.name()));
-        return request.narrowedTo(new CreateTopicsRequest(allowed, body.version()), response -> {
+
+        return request.narrowedTo(RequestParts.of(body, creatable), response -> {
             Collection<CreatableTopicResult> results =
                     ((CreateTopicsResponse) response).data().topics();
             names.stream().filter(creatable.negate()).forEach(name -> {
@@ -132,8 +130,7 @@ public record TopicRightsHandler(
         Set<String> repeated = repeated(names);
         Predicate<String> alterable =
                 request.access().allowsEach(AclOperation.ALTER, ResourceType.TOPIC, names, Function.identity());
-        CreatePartitionsRequestData allowed = body.data().duplicate();
-        allowed.topics().removeIf(topic -> !alterable.test(topic.name()));
+
         Stream<CreatePartitionsTopicResult> refused = names.stream()
                 .distinct()
                 .filter(alterable.negate())
@@ -144,7 +141,7 @@ public record TopicRightsHandler(
                             .setErrorCode(error.error().code())
                             .setErrorMessage(error.message());
                 });
-        return request.narrowedTo(new CreatePartitionsRequest.Builder(allowed).build(body.version()), response -> {
+        return request.narrowedTo(RequestParts.of(body, alterable), response -> {
             CreatePartitionsResponseData data = ((CreatePartitionsResponse) response).data();
             data.setResults(Stream.concat(data.results().stream(), refused).toList());
             return response;
@@ -187,7 +184,7 @@ public record TopicRightsHandler(
      * topic unchecked.
      */
     private Optional<DeletableTopicResult> refusal(DeleteTopicState topic, MetadataSnapshot now, Access access) {
-        DeletableTopicResult result = new DeletableTopicResult()
+        DeletableTopicResult result = KeyedLists.deletedTopic()
                 .setName(topic.name())
                 .setTopicId(topic.topicId())
                 .setErrorCode(DENIED.code());

@@ -1,6 +1,7 @@
 package io.regent.broker.api.txn;
 
 import io.regent.broker.api.routing.ApiRouter;
+import io.regent.broker.api.routing.Repetitions;
 import io.regent.broker.api.routing.Responses;
 import io.regent.broker.api.routing.Rule;
 import io.regent.broker.network.Access;
@@ -45,6 +46,7 @@ public record TransactionAdminHandler(TransactionRequests transactions, MarkerWr
     private void describe(Request request) {
         List<CompletableFuture<DescribeTransactionsResponseData.TransactionState>> states =
                 request.body(DescribeTransactionsRequest.class).data().transactionalIds().stream()
+                        .filter(new Repetitions()::admits)
                         .map(id -> describe(id, request.access()))
                         .toList();
         Responses.sendWhenDone(

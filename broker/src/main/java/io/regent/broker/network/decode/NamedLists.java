@@ -1,5 +1,6 @@
 package io.regent.broker.network.decode;
 
+import io.regent.broker.protocol.KeyedLists;
 import java.util.Arrays;
 import java.util.Map;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -14,10 +15,7 @@ final class NamedLists {
     /** Old clients repeat a topic for each of its partitions. */
     static final int MAX_REPEATS = 200;
 
-    /**
-     * On average. Names that differ by a number mostly take ten steps, but thousands if the table's size is near a
-     * multiple of 31 * 31.
-     */
+    /** On average. Names that differ by a number mostly take ten steps, and rarely hundreds. */
     static final int MAX_STEPS_PER_NAME = 5_000;
 
     private static final Map<ApiKeys, Map<String, Integer>> LISTS = Map.ofEntries(
@@ -54,9 +52,8 @@ final class NamedLists {
                 throw new InvalidRequestException("its " + list + " repeat a name more than " + MAX_REPEATS + " times");
             }
         }
-        // The table starts with this many slots, and grows once.
-        int slots = 2 * hashes.length + 1;
-        if (Math.max(steps(hashes, slots), steps(hashes, 2 * slots + 1)) > (long) MAX_STEPS_PER_NAME * hashes.length) {
+        int slots = 2 * KeyedLists.roomFor(hashes.length) + 1;
+        if (steps(hashes, slots) > (long) MAX_STEPS_PER_NAME * hashes.length) {
             throw new InvalidRequestException("the names of its " + list + " cause too many hash collisions");
         }
     }

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -82,6 +83,7 @@ public final class RequestSanityCheck {
     private final ByteBuffer in;
     private final Map<String, Integer> namedLists;
     private final long maxEntries;
+    private final CollidingNames names = new CollidingNames();
     private long parts;
 
     private RequestSanityCheck(ApiKeys key, ByteBuffer in, long maxEntries) {
@@ -233,7 +235,12 @@ public final class RequestSanityCheck {
         } else if (type == Type.COMPACT_RECORDS) {
             Type.COMPACT_NULLABLE_BYTES.read(in);
         } else {
-            return type.read(in);
+            Object value = type.read(in);
+            if (parts > NamedLists.MAX_REPEATS * PARTS_PER_ENTRY
+                    && (value instanceof String || value instanceof Uuid)) {
+                names.add(value);
+            }
+            return value;
         }
         return null;
     }

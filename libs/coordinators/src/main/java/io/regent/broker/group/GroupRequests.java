@@ -238,8 +238,8 @@ public final class GroupRequests {
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             RequestContext context, OffsetDeleteRequestData request) {
         return partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.deleteOffsets(context, ClassicMessages.of(request)))
-                .thenApply(ClassicMessages.to(OffsetDeleteResponseData::new))
+                .thenCompose(partition -> partition.deleteOffsets(context, ClassicMessages.piecesOf(request)))
+                .thenApply(ClassicMessages::joined)
                 .exceptionally(failure -> new OffsetDeleteResponseData()
                         .setErrorCode(GroupErrors.of("OffsetDelete", failure).code()));
     }

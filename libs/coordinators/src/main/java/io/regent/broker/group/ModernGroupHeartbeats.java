@@ -2,11 +2,11 @@ package io.regent.broker.group;
 
 import io.regent.broker.group.convert.Relocated;
 import io.regent.broker.group.message.HeartbeatChecks;
-import io.regent.broker.group.message.Kafka4Error;
 import io.regent.broker.group.message.Kafka4Request;
 import io.regent.broker.group.message.Kafka4Response;
 import io.regent.broker.group.port.FeatureGate;
 import io.regent.broker.group.port.GroupClient;
+import io.regent.broker.protocol.ErrorResponses;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.common.Printable;
 import io.regent.kafka4.common.errors.ApiException;
@@ -152,7 +152,7 @@ public record ModernGroupHeartbeats(GroupRequests groups, FeatureGate features, 
             StreamsGroupHeartbeatResponseData response, String obstacle) {
         for (Status status : response.status()) {
             if (status.statusCode() == StreamsGroupHeartbeatResponse.Status.MISSING_INTERNAL_TOPICS.code()) {
-                status.setStatusDetail(Kafka4Error.shortened(status.statusDetail() + "; " + obstacle));
+                status.setStatusDetail(ErrorResponses.shortened(status.statusDetail() + "; " + obstacle));
             }
         }
         return response;

@@ -1,5 +1,5 @@
 /**
- * Requests for which Kafka 3.9 has no classes. Begin with {@code Kafka4Api}, which lists those that the broker serves.
- * Clients send them as a {@code RawRequest}.
+ * What Kafka 3.9's classes lack. {@code Kafka4Api} lists the newer requests that the broker serves, which clients send
+ * as a {@code RawRequest}. {@code KeyedLists} explains how long lists are built in linear time.
  */
 package io.regent.broker.protocol;

@@ -332,7 +332,7 @@ public final class SteppedGroups implements AutoCloseable {
                         .setName(TOPIC)
                         .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(partition))));
         return now(errorOf(
-                groups.deleteOffsets(context(ApiKeys.OFFSET_DELETE), request),
+                groups.deleteOffsets(context(ApiKeys.OFFSET_DELETE), List.of(request)),
                 failure -> GroupErrors.of("OffsetDelete", failure)));
     }
 

@@ -44,14 +44,19 @@ public record TopicCreation(ControllerSettings settings, Term term, OptionalInt 
         DecisionBuilder builder = new DecisionBuilder(now, term);
         // The names grow with the request, so that topics of one request cannot collide with each other either.
         boolean mayCollide = request.topics().stream().anyMatch(topic -> TopicNames.mayCollide(topic.name()));
-        List<String> names = new ArrayList<>(mayCollide ? now.topicNames() : List.of());
+        Map<String, String> names = new HashMap<>();
+        if (mayCollide) {
+            now.topicNames().stream()
+                    .filter(TopicNames::mayCollide)
+                    .forEach(name -> names.putIfAbsent(TopicNames.inMetrics(name), name));
+        }
         List<ControllerResponse.CreatedTopic> results = new ArrayList<>();
         for (NewTopic topic : request.topics()) {
             boolean repeated = occurrences.get(topic.name()) > 1;
             Plan plan = repeated ? repeatedInRequest(topic) : plan(now, topic, names);
             if (plan.outcome().isOk() && !request.validateOnly()) {
                 create(builder, now, topic, plan.assignments());
-                names.add(topic.name());
+                names.put(TopicNames.inMetrics(topic.name()), topic.name());
             }
             results.add(result(now, topic, plan, request.validateOnly()));
         }
@@ -90,7 +95,7 @@ public record TopicCreation(ControllerSettings settings, Term term, OptionalInt 
                 "The request contains more than one entry for topic '" + topic.name() + "'.");
     }
 
-    private Plan plan(ClusterImage now, NewTopic topic, List<String> names) {
+    private Plan plan(ClusterImage now, NewTopic topic, Map<String, String> names) {
         Optional<Plan> refusal = checkName(now, topic.name(), names);
         if (refusal.isPresent()) {
             return refusal.get();
@@ -109,7 +114,8 @@ public record TopicCreation(ControllerSettings settings, Term term, OptionalInt 
         return checkSize(topic, plan);
     }
 
-    private static Optional<Plan> checkName(ClusterImage now, String name, List<String> names) {
+    /** @param names the topics that may collide, by their names in metrics */
+    private static Optional<Plan> checkName(ClusterImage now, String name, Map<String, String> names) {
         if (name.equals(TopicNames.CLUSTER_METADATA)) {
             return Optional.of(
                     Plan.refused(ErrorCode.INVALID_REQUEST, "Creation of internal topic " + name + " is prohibited."));
@@ -131,7 +137,7 @@ public record TopicCreation(ControllerSettings settings, Term term, OptionalInt 
         if (now.topic(name).isPresent()) {
             return Optional.of(Plan.refused(ErrorCode.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists."));
         }
-        return TopicNames.collision(name, names)
+        return Optional.ofNullable(names.get(TopicNames.inMetrics(name)))
                 .map(other -> Plan.refused(
                         ErrorCode.INVALID_TOPIC, "Topic '" + name + "' collides with existing topic '" + other + "'."));
     }

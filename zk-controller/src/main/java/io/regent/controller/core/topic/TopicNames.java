@@ -1,6 +1,5 @@
 package io.regent.controller.core.topic;
 
-import java.util.Collection;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -41,16 +40,9 @@ final class TopicNames {
         return name.indexOf('.') >= 0 || name.indexOf('_') >= 0;
     }
 
-    /** The existing topic whose metrics would have the same name, since metrics show a period as an underscore. */
-    static Optional<String> collision(String name, Collection<String> existing) {
-        if (!mayCollide(name)) {
-            return Optional.empty();
-        }
-        String unified = name.replace('.', '_');
-        return existing.stream()
-                .filter(other -> !other.equals(name) && other.length() == name.length())
-                .filter(other -> other.replace('.', '_').equals(unified))
-                .findFirst();
+    /** The name in metrics, which show a period as an underscore. Two topics must not share it. */
+    static String inMetrics(String name) {
+        return name.replace('.', '_');
     }
 
     private static String printable(String name) {

@@ -1,15 +1,23 @@
 package io.regent.broker.group.convert;
 
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Table;
+import io.regent.broker.protocol.DeletedOffsets;
+import io.regent.broker.protocol.KeyedLists;
 import io.regent.kafka4.common.Uuid;
 import io.regent.kafka4.common.message.HeartbeatRequestData;
 import io.regent.kafka4.common.message.JoinGroupRequestData;
+import io.regent.kafka4.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
+import io.regent.kafka4.common.message.JoinGroupRequestData.JoinGroupRequestProtocolCollection;
 import io.regent.kafka4.common.message.LeaveGroupRequestData;
 import io.regent.kafka4.common.message.OffsetCommitRequestData;
 import io.regent.kafka4.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import io.regent.kafka4.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import io.regent.kafka4.common.message.OffsetDeleteRequestData;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import io.regent.kafka4.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import io.regent.kafka4.common.message.OffsetDeleteResponseData;
 import io.regent.kafka4.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import io.regent.kafka4.common.message.SyncGroupRequestData;
 import io.regent.kafka4.common.message.TxnOffsetCommitRequestData;
@@ -17,17 +25,41 @@ import io.regent.kafka4.common.protocol.Message;
 import io.regent.kafka4.coordinator.common.runtime.CoordinatorRecord;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitKey;
 import io.regent.kafka4.coordinator.group.generated.OffsetCommitValue;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 
 /** Converts classic requests to the classes of Kafka 4, and the responses back to those of Kafka 3.9. Stateless. */
 public final class ClassicMessages {
+    private static final int OFFSETS_PER_DELETION = 16;
+
     private ClassicMessages() {}
 
+    /**
+     * The copy names each protocol once. The state machine would count a repetition as another member's support, find
+     * no protocol that all members share, and never end the rebalance.
+     */
     public static JoinGroupRequestData of(org.apache.kafka.common.message.JoinGroupRequestData request) {
-        return Relocated.copy(request, new JoinGroupRequestData(), request.highestSupportedVersion());
+        Set<String> names = new HashSet<>();
+        List<JoinGroupRequestProtocol> protocols = request.protocols().stream()
+                .filter(protocol -> names.add(protocol.name()))
+                .map(protocol ->
+                        new JoinGroupRequestProtocol().setName(protocol.name()).setMetadata(protocol.metadata()))
+                .toList();
+        return new JoinGroupRequestData()
+                .setGroupId(request.groupId())
+                .setSessionTimeoutMs(request.sessionTimeoutMs())
+                .setRebalanceTimeoutMs(request.rebalanceTimeoutMs())
+                .setMemberId(request.memberId())
+                .setGroupInstanceId(request.groupInstanceId())
+                .setProtocolType(request.protocolType())
+                .setProtocols(KeyedLists.of(JoinGroupRequestProtocolCollection::new, protocols))
+                .setReason(request.reason());
     }
 
     public static SyncGroupRequestData of(org.apache.kafka.common.message.SyncGroupRequestData request) {
@@ -42,8 +74,39 @@ public final class ClassicMessages {
         return Relocated.copy(request, new LeaveGroupRequestData(), request.highestSupportedVersion());
     }
 
-    public static OffsetDeleteRequestData of(org.apache.kafka.common.message.OffsetDeleteRequestData request) {
-        return Relocated.copy(request, new OffsetDeleteRequestData(), request.highestSupportedVersion());
+    /**
+     * Divides a deletion into at least one small piece, because the state machine takes quadratic time to build the
+     * response: see {@link KeyedLists}.
+     */
+    public static List<OffsetDeleteRequestData> piecesOf(
+            org.apache.kafka.common.message.OffsetDeleteRequestData request) {
+        List<OffsetDeleteRequestData> pieces = new ArrayList<>();
+        for (var topic : request.topics()) {
+            for (var some : Lists.partition(topic.partitions(), OFFSETS_PER_DELETION)) {
+                OffsetDeleteRequestData piece = new OffsetDeleteRequestData().setGroupId(request.groupId());
+                piece.topics()
+                        .add(new OffsetDeleteRequestTopic()
+                                .setName(topic.name())
+                                .setPartitions(some.stream()
+                                        .map(each -> new OffsetDeleteRequestPartition()
+                                                .setPartitionIndex(each.partitionIndex()))
+                                        .toList()));
+                pieces.add(piece);
+            }
+        }
+        return pieces.isEmpty() ? List.of(new OffsetDeleteRequestData().setGroupId(request.groupId())) : pieces;
+    }
+
+    /** Joins the responses to the pieces of a deletion. */
+    public static org.apache.kafka.common.message.OffsetDeleteResponseData joined(
+            List<OffsetDeleteResponseData> pieces) {
+        DeletedOffsets response = new DeletedOffsets();
+        pieces.stream()
+                .flatMap(piece -> piece.topics().stream())
+                .forEach(topic -> topic.partitions()
+                        .forEach(each ->
+                                response.add(topic.name(), each.partitionIndex(), Errors.forCode(each.errorCode()))));
+        return response.build();
     }
 
     public static OffsetFetchRequestGroup of(

@@ -1,5 +1,7 @@
 package io.regent.broker.group.message;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.regent.kafka4.common.internals.Topic;
 import io.regent.kafka4.common.message.ConsumerGroupHeartbeatRequestData;
 import io.regent.kafka4.common.message.StreamsGroupHeartbeatRequestData;
@@ -18,6 +20,12 @@ public final class HeartbeatChecks {
     public static final int JOINING = 0;
     public static final int LEAVING_TEMPORARILY = -2;
     private static final int NO_TIMEOUT = -1;
+
+    /**
+     * The most subtopologies that may read one topic, of which Kafka Streams has one. Each gets a task for every
+     * partition, before the size of the group is checked.
+     */
+    private static final int MAX_READERS = 16;
 
     private HeartbeatChecks() {}
 
@@ -66,6 +74,7 @@ public final class HeartbeatChecks {
             subtopologies(heartbeat)
                     .flatMap(part -> part.stateChangelogTopics().stream())
                     .forEach(HeartbeatChecks::checkChangelog);
+            checkReaders(heartbeat);
         } else {
             boolean unchanged = heartbeat.activeTasks() == null;
             require(
@@ -109,6 +118,20 @@ public final class HeartbeatChecks {
 
     private static Stream<Subtopology> subtopologies(StreamsGroupHeartbeatRequestData heartbeat) {
         return heartbeat.topology() == null ? Stream.empty() : heartbeat.topology().subtopologies().stream();
+    }
+
+    private static void checkReaders(StreamsGroupHeartbeatRequestData heartbeat) {
+        Multiset<String> readers = HashMultiset.create();
+        subtopologies(heartbeat)
+                .flatMap(part -> Stream.concat(
+                                part.sourceTopics().stream(), names(part.repartitionSourceTopics()).stream())
+                        .distinct())
+                .forEach(topic -> {
+                    if (readers.add(topic, 1) == MAX_READERS) {
+                        throw Errors.STREAMS_INVALID_TOPOLOGY.exception(
+                                "Topic " + topic + " is a source of more than " + MAX_READERS + " subtopologies.");
+                    }
+                });
     }
 
     private static void checkChangelog(TopicInfo topic) {

@@ -1,7 +1,7 @@
 package io.regent.broker.group.message;
 
-import com.google.common.base.Ascii;
 import io.regent.broker.group.convert.GroupErrors;
+import io.regent.broker.protocol.ErrorResponses;
 import io.regent.broker.protocol.Kafka4Api;
 import io.regent.kafka4.common.errors.ApiException;
 import io.regent.kafka4.common.protocol.Errors;
@@ -13,11 +13,8 @@ import io.regent.kafka4.common.requests.ApiError;
  * @param message null if there is nothing to add to the code
  */
 public record Kafka4Error(short code, String message) {
-    /** The longest message. Messages quote names from clients, and must fit the protocol's limit of 32,767 bytes. */
-    private static final int MAX_TEXT_LENGTH = 8_000;
-
     public Kafka4Error {
-        message = message == null ? null : shortened(message);
+        message = ErrorResponses.shortened(message);
     }
 
     public Kafka4Error(Errors error) {
@@ -43,9 +40,5 @@ public record Kafka4Error(short code, String message) {
                         "The group's records exceed max.message.bytes of __consumer_offsets.");
             default -> new Kafka4Error(reported.code(), reported == original.error() ? original.message() : null);
         };
-    }
-
-    public static String shortened(String text) {
-        return Ascii.truncate(text, MAX_TEXT_LENGTH, "...");
     }
 }

@@ -506,11 +506,12 @@ public final class ImageEditor {
      * The image with all edits so far. The editor can still be used afterwards; topics that are touched again are
      * copied again.
      */
+    @SuppressWarnings("ReferenceEquality") // Comparing the contents would visit all topics.
     public ClusterImage image() {
         open.values().forEach(this::settle);
         open.clear();
         lastEdited = null;
-        return new ClusterImage(
+        ClusterImage next = new ClusterImage(
                 brokers,
                 touchedBrokers.isEmpty() ? base.live : new LiveBrokers(brokers),
                 topics,
@@ -538,6 +539,10 @@ public final class ImageEditor {
                         unreachable,
                         avoided,
                         askedLeaders));
+        if (topics == base.topics) {
+            next.reassigning = base.reassigning;
+        }
+        return next;
     }
 
     /** The difference between {@link #base} and {@link #image}. */

@@ -22,6 +22,25 @@ class ImageEditorTest {
             Set.of());
 
     @Test
+    void eachImageKnowsTheTopicsThatAreBeingReassignedInIt() {
+        assertThat(image.reassigningTopics()).isEmpty();
+        ClusterImage moving = image.edit()
+                .setAssignment(ORDERS_0, image.assignment(ORDERS_0).reassignTo(Replicas.of(1, 3)))
+                .image();
+        assertThat(moving.reassigningTopics()).map(TopicImage::name).containsExactly("orders");
+        assertThat(moving.edit().putBroker(broker(4, 400)).image().reassigningTopics())
+                .hasSize(1);
+
+        assertThat(moving.edit().removeTopic("orders").image().reassigningTopics())
+                .isEmpty();
+        assertThat(moving.edit()
+                        .setAssignment(ORDERS_0, Assignment.of(Replicas.of(1, 3)))
+                        .image()
+                        .reassigningTopics())
+                .isEmpty();
+    }
+
+    @Test
     void aPartitionThatATopicDoesNotHaveHasNeitherStateNorAssignment() {
         ImageEditor editor = image.edit().setAssignment(ORDERS_0, Assignment.of(Replicas.of(3)));
         for (int number : new int[] {-1, 1_000, Integer.MAX_VALUE}) {

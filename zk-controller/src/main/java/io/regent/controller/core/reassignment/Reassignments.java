@@ -14,7 +14,6 @@ import io.regent.metadata.Assignment;
 import io.regent.metadata.ClusterImage;
 import io.regent.metadata.PartitionId;
 import io.regent.metadata.PartitionSet;
-import io.regent.metadata.TopicImage;
 import io.regent.metadata.znode.ReassignPartitionsZnode;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -64,7 +63,7 @@ public record Reassignments(ControllerSettings settings, Term term) {
         };
         request.partitions().ifPresentOrElse(named -> named.forEach(list), () -> {
             PartitionSet.Builder candidates = PartitionSet.builder();
-            now.topics().stream().filter(TopicImage::isReassigning).forEach(candidates::addAll);
+            now.reassigningTopics().forEach(candidates::addAll);
             candidates.build().forEach(list);
         });
         return new DecisionBuilder(now, term).build(new ControllerResponse.ReassignmentsListed(running));

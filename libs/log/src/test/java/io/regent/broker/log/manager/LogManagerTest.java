@@ -374,6 +374,23 @@ class LogManagerTest {
     }
 
     @Test
+    void eachTopicKeepsItsOwnSettingsWhenTheDefaultsChange() {
+        topicConfigs.put("orders", settings("retention.ms", "-1"));
+        LogManager manager = start("a");
+        List<PartitionLog> logs =
+                List.of(ORDERS, new TopicPartition("orders", 7), new TopicPartition("other", 0)).stream()
+                        .map(partition -> manager.getOrCreate(partition, Optional.empty(), true))
+                        .toList();
+        Map<String, String> altered =
+                Map.of("log.dirs", path("a"), "log.retention.hours", "2", "log.cleaner.enable", "false");
+
+        manager.reconfigure(
+                LogManagerSettings.from(new AbstractConfig(AbstractKafkaConfig.CONFIG_DEF, altered, false)));
+
+        assertThat(logs).map(log -> log.config().retentionMs).containsExactly(-1L, -1L, 7_200_000L);
+    }
+
+    @Test
     void brokerKeysBecomeTopicDefaultsInTheirUnits() {
         Map<String, String> properties =
                 Map.of("log.dirs", path("a"), "log.retention.hours", "2", "log.segment.bytes", "12345");

@@ -60,9 +60,6 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
     /** The first byte of a TLS record with a handshake message. */
     private static final byte HANDSHAKE_RECORD = 22;
 
-    /** Checking a frame of this size costs less than passing it to another thread. */
-    private static final int MAX_CHECKED_ON_LOOP_BYTES = 1_024;
-
     private enum State {
         TLS_HANDSHAKE,
         /** The SASL login is in progress or, on a listener without SASL, the principal is being built. */
@@ -342,15 +339,12 @@ final class SecuredLogin extends ChannelDuplexHandler implements Login, PendingL
 
     /** Checks a frame, and passes it to the authenticator in the lane that its content calls for. */
     private void receive(ByteBuffer frame, Callable<byte[]> authenticator) {
-        Callable<Runnable> check = () -> {
+        run(Lane.HANDSHAKES, () -> {
             frames.check(frame);
-            return () -> run(frames.hasTokens() ? laneOfPlugins() : Lane.HANDSHAKES, () -> saslStep(authenticator));
-        };
-        if (frame.remaining() <= MAX_CHECKED_ON_LOOP_BYTES) {
-            outcomeOf(check).run();
-        } else {
-            run(Lane.HANDSHAKES, check);
-        }
+            return frames.hasTokens()
+                    ? () -> run(laneOfPlugins(), () -> saslStep(authenticator))
+                    : saslStep(authenticator);
+        });
     }
 
     /** Runs one SASL step on a login thread, and returns the action to run next on the event loop. */

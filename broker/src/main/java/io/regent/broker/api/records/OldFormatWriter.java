@@ -16,24 +16,17 @@ import org.apache.kafka.common.utils.ByteBufferOutputStream;
 
 /**
  * Writes the records of one batch as messages of format 0 or 1. The bytes are those of Kafka's record builder, which
- * writes and checksums each number byte by byte. Used by one thread. Keys and values must be on the heap.
+ * writes and checksums each number byte by byte. Used by one thread.
  *
  * <p>A message is its offset, size, checksum, format, attributes, timestamp (not in format 0), key and value. The value
  * of a compressed message holds further messages.
  */
 final class OldFormatWriter {
-    private static final int CHECKSUM_AT = Records.LOG_OVERHEAD + LegacyRecord.CRC_OFFSET;
-    private static final int COVERED_AT = CHECKSUM_AT + LegacyRecord.CRC_LENGTH;
     private static final int FIRST_COMPRESSED_BYTES = 16 * 1024;
 
     private final byte format;
     private final TimestampType timestampType;
     private final CRC32 checksum = new CRC32();
-
-    /** The fields of a message up to the length of its key. */
-    private final ByteBuffer head = ByteBuffer.allocate(Records.LOG_OVERHEAD + LegacyRecord.RECORD_OVERHEAD_V1);
-
-    private final ByteBuffer valueLength = ByteBuffer.allocate(Integer.BYTES);
 
     OldFormatWriter(byte format, TimestampType timestampType) {
         this.format = format;
@@ -41,7 +34,7 @@ final class OldFormatWriter {
     }
 
     /** Writes a message for each record, and returns their number. */
-    int write(Iterator<Record> records, OutputStream out) throws IOException {
+    int write(Iterator<Record> records, ByteBufferOutputStream out) {
         int count = 0;
         for (; records.hasNext(); count++) {
             Record record = records.next();
@@ -51,8 +44,10 @@ final class OldFormatWriter {
     }
 
     /** Writes one message that holds all records, unless there are none, and returns their number. */
-    int writeCompressed(Iterator<Record> records, CompressionType codec, OutputStream out) throws IOException {
+    int writeCompressed(Iterator<Record> records, CompressionType codec, ByteBufferOutputStream out)
+            throws IOException {
         ByteBufferOutputStream compressed = new ByteBufferOutputStream(FIRST_COMPRESSED_BYTES);
+        ByteBufferOutputStream one = new ByteBufferOutputStream(0);
         int count = 0;
         long baseOffset = 0;
         long lastOffset = 0;
@@ -67,7 +62,9 @@ final class OldFormatWriter {
                 }
                 long timestamp = record.timestamp();
                 maxTimestamp = Math.max(maxTimestamp, timestamp);
-                message(lastOffset - baseOffset, CompressionType.NONE, timestamp, record.key(), record.value(), inner);
+                message(lastOffset - baseOffset, CompressionType.NONE, timestamp, record.key(), record.value(), one);
+                inner.write(one.buffer().array(), 0, one.position());
+                one.position(0);
             }
         }
         if (count > 0) {
@@ -77,44 +74,36 @@ final class OldFormatWriter {
     }
 
     private void message(
-            long offset, CompressionType codec, long timestamp, ByteBuffer key, ByteBuffer value, OutputStream out)
-            throws IOException {
-        head.clear()
-                .putLong(offset)
-                .putInt(LegacyRecord.recordSize(format, Math.max(0, lengthOf(key)), Math.max(0, lengthOf(value))))
-                .position(COVERED_AT)
-                .put(format)
-                .put(LegacyRecord.computeAttributes(format, codec, timestampType));
+            long offset,
+            CompressionType codec,
+            long timestamp,
+            ByteBuffer key,
+            ByteBuffer value,
+            ByteBufferOutputStream out) {
+        int size = LegacyRecord.recordSize(
+                format, key == null ? 0 : key.remaining(), value == null ? 0 : value.remaining());
+        out.ensureRemaining(Records.LOG_OVERHEAD + size);
+        ByteBuffer bytes = out.buffer().putLong(offset).putInt(size);
+        int checksumAt = bytes.position();
+        bytes.putInt(0).put(format).put(LegacyRecord.computeAttributes(format, codec, timestampType));
         if (format > RecordBatch.MAGIC_VALUE_V0) {
-            head.putLong(timestamp);
+            bytes.putLong(timestamp);
         }
-        head.putInt(lengthOf(key)).flip();
-        valueLength.putInt(0, lengthOf(value));
-
+        putField(key, bytes);
+        putField(value, bytes);
         checksum.reset();
-        checksum.update(head.array(), COVERED_AT, head.limit() - COVERED_AT);
-        addToChecksum(key);
-        addToChecksum(valueLength);
-        addToChecksum(value);
-        copy(head.putInt(CHECKSUM_AT, (int) checksum.getValue()), out);
-        copy(key, out);
-        copy(valueLength, out);
-        copy(value, out);
+        checksum.update(
+                bytes.array(),
+                bytes.arrayOffset() + checksumAt + LegacyRecord.CRC_LENGTH,
+                size - LegacyRecord.CRC_LENGTH);
+        bytes.putInt(checksumAt, (int) checksum.getValue());
     }
 
-    private static int lengthOf(ByteBuffer field) {
-        return field == null ? -1 : field.remaining();
-    }
-
-    private void addToChecksum(ByteBuffer field) {
-        if (field != null) {
-            checksum.update(field.array(), field.arrayOffset() + field.position(), field.remaining());
-        }
-    }
-
-    private static void copy(ByteBuffer field, OutputStream out) throws IOException {
-        if (field != null) {
-            out.write(field.array(), field.arrayOffset() + field.position(), field.remaining());
+    private static void putField(ByteBuffer field, ByteBuffer bytes) {
+        if (field == null) {
+            bytes.putInt(-1);
+        } else {
+            bytes.putInt(field.remaining()).put(field);
         }
     }
 }

@@ -52,6 +52,7 @@ class RequestCostIT {
         Map<String, List<Workload>> areas = new LinkedHashMap<>();
         areas.put("cluster", ClusterWorkloads.all());
         areas.put("groups", GroupWorkloads.all());
+        areas.put("transactions", TransactionWorkloads.all());
         areas.put("security", SecurityWorkloads.all(options));
         areas.put("reads", ReadWorkloads.all());
         areas.put("writes", WriteWorkloads.all());

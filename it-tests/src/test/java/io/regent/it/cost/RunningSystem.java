@@ -26,6 +26,7 @@ final class RunningSystem implements AutoCloseable {
             "log.segment.delete.delay.ms", "100",
             "log.initial.task.delay.ms", "100",
             "transaction.state.log.num.partitions", "5",
+            "group.initial.rebalance.delay.ms", "0",
             "log.cleaner.dedupe.buffer.size", "134217728",
             "delegation.token.secret.key", "secret-of-the-tokens",
             "super.users", "User:ANONYMOUS");

@@ -76,7 +76,10 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
             request.reply(response.build());
             return;
         }
-        OffsetCommitRequestData commit = body.data().duplicate().setTopics(known);
+        // duplicate() copies every partition, and usually none is refused.
+        OffsetCommitRequestData commit = known.equals(body.data().topics())
+                ? body.data()
+                : body.data().duplicate().setTopics(known);
         Responses.sendWhenDone(
                 groups.commit(request.context(), commit),
                 request,
@@ -94,7 +97,7 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
             List<OffsetCommitRequestPartition> partitions =
                     filter.accepted(topic.name(), topic.partitions(), OffsetCommitRequestPartition::partitionIndex);
             if (!partitions.isEmpty()) {
-                known.add(topic.duplicate().setPartitions(partitions));
+                known.add(new OffsetCommitRequestTopic().setName(topic.name()).setPartitions(partitions));
             }
         }
         return known;

@@ -98,7 +98,8 @@ public record ZooKeeperOffsetsHandler(
             return CompletableFuture.completedFuture(data(OffsetFetchResponse.INVALID_OFFSET, error));
         }
         return offsets.read(group, id)
-                .thenCompose(offset -> offset.isPresent()
+                // ZooKeeper's thread must not run an event of the group.
+                .thenComposeAsync(offset -> offset.isPresent()
                         ? CompletableFuture.completedFuture(data(offset.getAsLong(), Errors.NONE))
                         : fetchFromGroup(group, id))
                 .exceptionally(failure -> data(OffsetFetchResponse.INVALID_OFFSET, Errors.forException(failure)));

@@ -36,7 +36,16 @@ public final class ApiRouter implements RequestHandler {
             ApiKeys.DESCRIBE_CONFIGS,
             ApiKeys.DESCRIBE_CLIENT_QUOTAS,
             ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-            ApiKeys.LIST_PARTITION_REASSIGNMENTS);
+            ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+            ApiKeys.FIND_COORDINATOR,
+            ApiKeys.DESCRIBE_GROUPS,
+            ApiKeys.DELETE_GROUPS,
+            ApiKeys.OFFSET_DELETE,
+            ApiKeys.DESCRIBE_TRANSACTIONS,
+            ApiKeys.LIST_TRANSACTIONS,
+            ApiKeys.ADD_PARTITIONS_TO_TXN,
+            ApiKeys.ADD_OFFSETS_TO_TXN,
+            ApiKeys.END_TXN);
 
     private final Map<ApiKeys, RequestHandler> handlers;
     private final Supplier<ApiVersionsResponse> versions;
@@ -62,7 +71,17 @@ public final class ApiRouter implements RequestHandler {
 
     @Override
     public boolean isQuick(ApiKeys key) {
-        return key == ApiKeys.PRODUCE || key == ApiKeys.FETCH || key == ApiKeys.CONSUMER_GROUP_HEARTBEAT;
+        return switch (key) {
+            case PRODUCE, FETCH -> true;
+            case JOIN_GROUP,
+                    SYNC_GROUP,
+                    HEARTBEAT,
+                    LEAVE_GROUP,
+                    CONSUMER_GROUP_HEARTBEAT,
+                    OFFSET_COMMIT,
+                    OFFSET_FETCH -> true;
+            default -> false;
+        };
     }
 
     /** A request whose api key has no handler closes the connection, as Kafka does with keys it has not enabled. */

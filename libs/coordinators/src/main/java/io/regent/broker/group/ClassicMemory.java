@@ -41,6 +41,9 @@ final class ClassicMemory {
     /** A group whose members take this share of the budget may be leaking them, and leaves the reserve to others. */
     private static final int SHARE_OF_LARGE_GROUP = 4;
 
+    /** A partition of this size is measured in about a millisecond, which is not worth a change of threads. */
+    private static final long MAX_QUICK_BYTES = 1_000_000;
+
     private final StateBudget budget;
     private final GroupCoordinatorShard shard;
     private final GroupMetadataManager groups;
@@ -163,8 +166,10 @@ final class ClassicMemory {
     }
 
     private void measure() {
-        // This visits every offset, and a heartbeat may have brought it to a network thread.
-        Blocking.begins();
+        // This visits every offset, and a request may have brought it to a network thread.
+        if (measuredBytes + changedBytes > MAX_QUICK_BYTES) {
+            Blocking.begins();
+        }
         largeGroups.clear();
         long bytes = ClassicHeap.OFFSET_BYTES * transactions.offsetCount();
         for (String id : groups.groupIds()) {

@@ -35,14 +35,14 @@ import org.apache.kafka.common.requests.RequestContext;
  */
 final class GroupDeletions {
     private final GroupCoordinatorShard groups;
-    private final OffsetWriters unreplicated;
+    private final UnreplicatedWrites unreplicated;
     private final OpenTransactions transactions;
     private final GroupMemory memory;
     private final long retentionMs;
 
     GroupDeletions(
             GroupCoordinatorShard groups,
-            OffsetWriters unreplicated,
+            UnreplicatedWrites unreplicated,
             OpenTransactions transactions,
             GroupMemory memory,
             long retentionMs) {
@@ -81,7 +81,7 @@ final class GroupDeletions {
 
     private boolean isBeingWritten(CoordinatorRecord tombstone) {
         return switch (tombstone.key()) {
-            case OffsetCommitKey offset -> unreplicated.contains(offset);
+            case OffsetCommitKey offset -> unreplicated.commits().contains(offset);
             case GroupMetadataKey group -> isBeingWritten(group.group());
             default ->
                 GroupRecords.modernGroupOf(tombstone)
@@ -91,7 +91,7 @@ final class GroupDeletions {
     }
 
     private boolean isBeingWritten(String group) {
-        return unreplicated.containsGroup(group) || transactions.haveOffsetsOf(group);
+        return unreplicated.commits().containsGroup(group) || transactions.haveOffsetsOf(group);
     }
 
     /** Whether the group has a committed offset, or one that is being replicated or in an open transaction. */
@@ -112,8 +112,9 @@ final class GroupDeletions {
     CoordinatorResult<DeletableGroupResult, CoordinatorRecord> ofGroup(RequestContext context, String group) {
         var deletion = groups.deleteGroups(Relocated.context(context), List.of(group));
         DeletableGroupResult result = deletion.response().iterator().next().duplicate();
-        List<OffsetCommitKey> pending =
-                result.errorCode() == Errors.NONE.code() ? unreplicated.keysOf(group) : List.of();
+        List<OffsetCommitKey> pending = result.errorCode() == Errors.NONE.code()
+                ? unreplicated.commits().keysOf(group)
+                : List.of();
         return new CoordinatorResult<>(including(pending.stream(), deletion.records()), result);
     }
 
@@ -127,7 +128,7 @@ final class GroupDeletions {
                                 .setGroup(request.groupId())
                                 .setTopic(topic.name())
                                 .setPartition(partition.partitionIndex())))
-                .filter(unreplicated::contains);
+                .filter(unreplicated.commits()::contains);
         return new CoordinatorResult<>(including(pending, deletion.records()), deletion.response());
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
@@ -52,10 +53,13 @@ import org.apache.kafka.storage.internals.log.VerificationGuard;
 /**
  * Serves the requests of the classic group protocol with the groups that this broker coordinates.
  *
- * <p>Any thread may call it; no call blocks. The returned futures never fail: errors are codes in the responses, the
- * same as Apache Kafka's in ZooKeeper mode.
+ * <p>The calling thread runs a request itself if the partition has no other event, so it must hold no lock, and may
+ * block on a disk. The returned futures never fail: errors are codes in the responses, the same as Apache Kafka's in
+ * ZooKeeper mode.
  */
 public final class GroupRequests {
+    private static final short COMMIT_WITH_TIMESTAMPS = 1;
+
     private final LocalGroupCoordinator coordinator;
     private final GroupCoordinatorConfig config;
     private final GroupContext cluster;
@@ -68,27 +72,29 @@ public final class GroupRequests {
 
     public CompletableFuture<JoinGroupResponseData> join(RequestContext context, JoinGroupRequestData request) {
         var joined = new CompletableFuture<io.regent.kafka4.common.message.JoinGroupResponseData>();
-        return partitionOfNamed(request.groupId())
-                .thenCompose(partition -> partition.changeAsClassic(request.groupId(), groups -> {
-                    requireSessionTimeout(request.sessionTimeoutMs());
-                    var join = ClassicMessages.of(request);
-                    partition.memory().admitMember(join, context);
-                    var result = groups.classicGroupJoin(Relocated.context(context), join, joined, true);
-                    Errors refusal = joined.isDone() && result.records().isEmpty()
-                            ? Errors.forCode(joined.join().errorCode())
-                            : Errors.NONE;
-                    if (refusal == Errors.GROUP_MAX_SIZE_REACHED) {
-                        // The state machine has removed the refused member, but does not check whether the others
-                        // were waiting only for that one (KAFKA-21362).
-                        return ShardInternals.maybeCompleteJoin(groups, request.groupId());
-                    }
-                    if (refusal == Errors.UNKNOWN_MEMBER_ID) {
-                        // For an unknown member, the state machine drops an empty modern group and writes
-                        // no tombstones. Throwing makes the writer revert that change.
-                        throw Errors.UNKNOWN_MEMBER_ID.exception();
-                    }
-                    return result;
-                }))
+        return on(
+                        partitionOfNamed(request.groupId()),
+                        (partition, here) -> partition.changeAsClassic(request.groupId(), here, groups -> {
+                            requireSessionTimeout(request.sessionTimeoutMs());
+                            var join = ClassicMessages.of(request);
+                            partition.memory().admitMember(join, context);
+                            var result = groups.classicGroupJoin(Relocated.context(context), join, joined, true);
+                            Errors refusal = joined.isDone() && result.records().isEmpty()
+                                    ? Errors.forCode(joined.join().errorCode())
+                                    : Errors.NONE;
+                            if (refusal == Errors.GROUP_MAX_SIZE_REACHED) {
+                                // The state machine has removed the refused member, but does not check whether the
+                                // others
+                                // were waiting only for that one (KAFKA-21362).
+                                return ShardInternals.maybeCompleteJoin(groups, request.groupId());
+                            }
+                            if (refusal == Errors.UNKNOWN_MEMBER_ID) {
+                                // For an unknown member, the state machine drops an empty modern group and writes
+                                // no tombstones. Throwing makes the writer revert that change.
+                                throw Errors.UNKNOWN_MEMBER_ID.exception();
+                            }
+                            return result;
+                        }))
                 .exceptionallyCompose(failure -> joined.isDone() && Relocated.error(failure) == Errors.UNKNOWN_MEMBER_ID
                         ? CompletableFuture.completedFuture(false)
                         : CompletableFuture.failedFuture(failure))
@@ -101,7 +107,18 @@ public final class GroupRequests {
 
     private <T> CompletableFuture<T> change(
             String groupId, Function<GroupCoordinatorShard, CoordinatorResult<T, CoordinatorRecord>> request) {
-        return partitionOfNamed(groupId).thenCompose(partition -> partition.changeAsClassic(groupId, request));
+        return on(partitionOfNamed(groupId), (partition, here) -> partition.changeAsClassic(groupId, here, request));
+    }
+
+    /**
+     * Passes a request to its partition, and says whether the calling thread may run it. After a wait, the thread is no
+     * longer the request's own.
+     */
+    private static <T> CompletableFuture<T> on(
+            CompletableFuture<GroupPartition> found,
+            BiFunction<GroupPartition, Boolean, CompletableFuture<T>> request) {
+        boolean mayRunHere = found.isDone();
+        return found.thenCompose(partition -> request.apply(partition, mayRunHere));
     }
 
     private void requireSessionTimeout(int timeoutMs) {
@@ -167,17 +184,21 @@ public final class GroupRequests {
 
     public CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData request) {
         TopicSnapshot accepted = topics();
-        return partitionOf(request.groupId())
-                .thenCompose(partition -> partition.commit(groups -> {
-                    if (request.generationIdOrMemberEpoch() < 0) {
-                        partition.memory().admitGroup(request.groupId(), context);
-                    }
-                    var result = groups.commitOffset(Relocated.context(context), ClassicMessages.of(request, accepted));
-                    partition.memory().admitOffsets(result.records(), context);
-                    ClassicMessages.keepTimestamps(request, result.records());
-                    return result;
-                }))
-                .thenApply(ClassicMessages.to(OffsetCommitResponseData::new))
+        return on(
+                        partitionOf(request.groupId()),
+                        (partition, here) -> partition.commit(here, groups -> {
+                            if (request.generationIdOrMemberEpoch() < 0) {
+                                partition.memory().admitGroup(request.groupId(), context);
+                            }
+                            var result = groups.commitOffset(
+                                    Relocated.context(context), ClassicMessages.of(request, accepted));
+                            partition.memory().admitOffsets(result.records(), context);
+                            if (context.apiVersion() == COMMIT_WITH_TIMESTAMPS) {
+                                ClassicMessages.keepTimestamps(request, result.records());
+                            }
+                            return result;
+                        }))
+                .thenApply(ClassicMessages::of)
                 .exceptionally(failure -> OffsetCommitRequest.getErrorResponse(request, GroupErrors.ofCommit(failure)));
     }
 
@@ -227,9 +248,10 @@ public final class GroupRequests {
 
     /** Reads the offsets of a group: all of them if the request names no topics. */
     public CompletableFuture<OffsetFetchResponseGroup> fetch(OffsetFetchRequestGroup request, boolean requireStable) {
-        return partitionOf(request.groupId())
-                .thenCompose(partition -> partition.offsets(ClassicMessages.of(request), requireStable))
-                .thenApply(ClassicMessages.to(OffsetFetchResponseGroup::new))
+        return on(
+                        partitionOf(request.groupId()),
+                        (partition, here) -> partition.offsets(here, ClassicMessages.of(request), requireStable))
+                .thenApply(ClassicMessages::of)
                 .exceptionally(failure -> new OffsetFetchResponseGroup()
                         .setGroupId(request.groupId())
                         .setErrorCode(GroupErrors.of("OffsetFetch", failure).code()));
@@ -252,15 +274,17 @@ public final class GroupRequests {
         }
         List<CompletableFuture<ListGroupsResponseData>> lists = coordinator.partitions().stream()
                 .map(partition -> partition
-                        .read(groups -> new ListGroupsResponseData()
-                                .setGroups(groups
-                                        .listGroups(
-                                                orEmpty(request.statesFilter()),
-                                                orEmpty(request.typesFilter()),
-                                                GroupPartition.LATEST)
-                                        .stream()
-                                        .map(ClassicMessages.to(ListGroupsResponseData.ListedGroup::new))
-                                        .toList()))
+                        .read(
+                                true,
+                                groups -> new ListGroupsResponseData()
+                                        .setGroups(groups
+                                                .listGroups(
+                                                        orEmpty(request.statesFilter()),
+                                                        orEmpty(request.typesFilter()),
+                                                        GroupPartition.LATEST)
+                                                .stream()
+                                                .map(ClassicMessages::of)
+                                                .toList()))
                         .exceptionally(failure -> new ListGroupsResponseData()
                                 .setErrorCode(
                                         GroupErrors.of("ListGroups", failure).code())))
@@ -284,10 +308,13 @@ public final class GroupRequests {
     public CompletableFuture<List<DescribedGroup>> describe(RequestContext context, List<String> groupIds) {
         return each(
                 groupIds,
-                id -> partitionOf(id)
-                        .thenCompose(partition -> partition.read(groups -> groups.describeGroups(
-                                        Relocated.context(context), List.of(id), GroupPartition.LATEST)
-                                .get(0)))
+                id -> on(
+                                partitionOf(id),
+                                (partition, here) -> partition.read(
+                                        here,
+                                        groups -> groups.describeGroups(
+                                                        Relocated.context(context), List.of(id), GroupPartition.LATEST)
+                                                .get(0)))
                         .thenApply(ClassicMessages.to(DescribedGroup::new))
                         .thenApply(GroupRequests::withoutOutdatedAssignments)
                         .exceptionally(failure -> DescribeGroupsRequest.getErrorDescribedGroupList(

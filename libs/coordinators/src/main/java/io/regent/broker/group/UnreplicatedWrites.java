@@ -46,6 +46,12 @@ final class UnreplicatedWrites {
     private record Write(long nextOffset, List<Pending> offsets, Runnable effect, CompletableFuture<Void> replicated) {}
 
     private final Deque<Write> writes = new ArrayDeque<>();
+    /**
+     * The newest writes of offsets, which the next two fields do not cover yet. Most writes are replicated before
+     * anybody looks for their keys, so these are indexed only on demand.
+     */
+    private final Deque<Write> unindexed = new ArrayDeque<>();
+
     /** For each key, how many clients wait for a commit of it. */
     private final Map<OffsetCommitKey, Integer> waitingCommits = new HashMap<>();
 
@@ -59,11 +65,26 @@ final class UnreplicatedWrites {
 
     /** The offsets that take effect when all writes are replicated. Callers must not change the result. */
     OffsetWriters commits() {
+        index();
         return commits;
+    }
+
+    private void index() {
+        for (Write write = unindexed.poll(); write != null; write = unindexed.poll()) {
+            List<Pending> offsets = write.offsets();
+            for (Pending pending : offsets) {
+                commits.add(pending.key(), pending.offset());
+                waitingCommits.merge(pending.key(), 1, Integer::sum);
+            }
+            var _ = write.replicated()
+                    .whenComplete((done, failure) -> offsets.forEach(pending -> waitingCommits.computeIfPresent(
+                            pending.key(), (key, count) -> count == 1 ? null : count - 1)));
+        }
     }
 
     /** The records of {@link #commits}. */
     Stream<CoordinatorRecord> offsets() {
+        index();
         return writes.stream()
                 .flatMap(write -> write.offsets().stream())
                 .filter(pending -> commits.contains(pending.key(), pending.offset()))
@@ -121,14 +142,12 @@ final class UnreplicatedWrites {
             CompletableFuture<Void> replicated) {
         List<Pending> offsets = new ArrayList<>(records.size());
         for (CoordinatorRecord commit : records) {
-            commits.add(keyOf(commit), firstOffset + offsets.size());
+
             offsets.add(new Pending(firstOffset + offsets.size(), producer, commit));
-            waitingCommits.merge(keyOf(commit), 1, Integer::sum);
         }
         offsetCount += offsets.size();
         writes.add(new Write(firstOffset + records.size(), offsets, () -> {}, replicated));
-        var _ = replicated.whenComplete((done, failure) -> records.forEach(commit ->
-                waitingCommits.computeIfPresent(keyOf(commit), (key, count) -> count == 1 ? null : count - 1)));
+        unindexed.add(writes.getLast());
     }
 
     /**
@@ -136,6 +155,7 @@ final class UnreplicatedWrites {
      * stable again: otherwise the group could not make progress while the ISR is too small.
      */
     boolean hasWaitingCommit(String group, String topic, int partition) {
+        index();
         return !waitingCommits.isEmpty()
                 && waitingCommits.containsKey(
                         new OffsetCommitKey().setGroup(group).setTopic(topic).setPartition(partition));
@@ -143,15 +163,19 @@ final class UnreplicatedWrites {
 
     /** Discards pending commits of a key, because a deletion was written after them. */
     void discard(OffsetCommitKey key) {
-        commits.removeAll(key);
+        commits().removeAll(key);
     }
 
     void completeUpTo(long highWatermark, Replay replay) {
         while (!writes.isEmpty() && writes.peek().nextOffset() <= highWatermark) {
             Write write = writes.poll();
             offsetCount -= write.offsets().size();
+            boolean isUnindexed = !unindexed.isEmpty() && unindexed.peek().nextOffset() == write.nextOffset();
+            if (isUnindexed) {
+                unindexed.remove();
+            }
             for (Pending pending : write.offsets()) {
-                if (commits.remove(pending.key(), pending.offset())) {
+                if (isUnindexed || commits.remove(pending.key(), pending.offset())) {
                     replay.apply(pending.offset(), pending.producer(), pending.commit());
                 }
             }
@@ -161,6 +185,7 @@ final class UnreplicatedWrites {
     }
 
     void failAll(RuntimeException cause) {
+        unindexed.clear();
         for (Write write = writes.poll(); write != null; write = writes.poll()) {
             write.replicated().completeExceptionally(cause);
         }

@@ -62,7 +62,7 @@ class DeletedTopicOffsetsTest {
         assertThat(groups.offsets(GROUP)).isEmpty();
         var named = new OffsetFetchRequestTopics().setName(TOPIC).setPartitionIndexes(List.of(0));
         var found = now(groups.partition()
-                .offsets(new OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(List.of(named)), true));
+                .offsets(false, new OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(List.of(named)), true));
         assertThat(found.topics().getFirst().partitions().getFirst().committedOffset())
                 .isEqualTo(-1);
         assertThat(reads).isEmpty();
@@ -332,7 +332,10 @@ class DeletedTopicOffsetsTest {
 
     private void assertThatAFetchMustBeRetried() {
         assertThat(groups.partition()
-                        .offsets(new OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(null), false)
+                        .offsets(
+                                false,
+                                new OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(null),
+                                false)
                         .handle((found, failure) -> GroupErrors.of("OffsetFetch", failure)))
                 .succeedsWithin(Duration.ofMinutes(1))
                 .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);

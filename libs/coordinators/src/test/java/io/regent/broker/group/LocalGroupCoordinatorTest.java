@@ -475,7 +475,9 @@ class LocalGroupCoordinatorTest {
             }
         };
         try {
-            CompletableFuture<OffsetCommitResponseData> slow = sendCommit("a", nobody, 1);
+            // The thread of a request may run it itself.
+            CompletableFuture<OffsetCommitResponseData> slow = CompletableFuture.completedFuture("a")
+                    .thenComposeAsync(group -> sendCommit(group, nobody, 1), Thread.ofPlatform()::start);
             await().atMost(SOON).untilTrue(stalled);
 
             assertThat(errorOf(sendCommit("b", nobody, 1))).isEqualTo(Errors.NONE);

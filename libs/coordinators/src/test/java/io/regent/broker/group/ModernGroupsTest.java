@@ -169,8 +169,11 @@ class ModernGroupsTest {
     }
 
     @Test
-    void measuringAllOffsetsHandsTheNetworkLoopOver() {
+    void measuringManyOffsetsHandsTheNetworkLoopOverButAFewDoNot() {
         join(GROUP, "a");
+        assertThat(announcesBlocking(groups.partition().memory()::settle)).isFalse();
+
+        replicated(groups.commit("simple", IntStream.range(0, 10_000), 1));
         assertThat(announcesBlocking(groups.partition().memory()::settle)).isTrue();
     }
 

@@ -202,7 +202,7 @@ class OffsetHistoriesTest {
         Set<Key> all = new HashSet<>();
         for (String group : GROUPS) {
             var request = new OffsetFetchRequestGroup().setGroupId(group).setTopics(topics);
-            now(groups.partition().offsets(request, true)).topics().getFirst().partitions().stream()
+            now(groups.partition().offsets(false, request, true)).topics().getFirst().partitions().stream()
                     .filter(offset -> offset.errorCode() == Errors.UNSTABLE_OFFSET_COMMIT.code())
                     .forEach(offset -> all.add(new Key(topic, group, offset.partitionIndex())));
         }

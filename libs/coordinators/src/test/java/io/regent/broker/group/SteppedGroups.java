@@ -229,7 +229,8 @@ public final class SteppedGroups implements AutoCloseable {
                                         .setCommittedOffset(offset))
                                 .toList())));
         return errorOf(
-                groups.commit(shard -> shard.commitOffset(Relocated.context(context(ApiKeys.OFFSET_COMMIT)), request)),
+                groups.commit(
+                        false, shard -> shard.commitOffset(Relocated.context(context(ApiKeys.OFFSET_COMMIT)), request)),
                 GroupErrors::ofCommit);
     }
 
@@ -285,6 +286,7 @@ public final class SteppedGroups implements AutoCloseable {
         CompletableFuture<JoinGroupResponseData> response = new CompletableFuture<>();
         var _ = groups.changeAsClassic(
                         group,
+                        false,
                         shard -> shard.classicGroupJoin(
                                 Relocated.context(context(ApiKeys.JOIN_GROUP)), request, response, true))
                 .exceptionally(failure -> {
@@ -305,6 +307,7 @@ public final class SteppedGroups implements AutoCloseable {
         CompletableFuture<SyncGroupResponseData> response = new CompletableFuture<>();
         return groups.changeAsClassic(
                         group,
+                        false,
                         shard -> shard.classicGroupSync(
                                 Relocated.context(context(ApiKeys.SYNC_GROUP)), request, response))
                 .thenCompose(accepted -> response)
@@ -317,7 +320,9 @@ public final class SteppedGroups implements AutoCloseable {
                 .setGroupId(group)
                 .setMembers(List.of(new MemberIdentity().setMemberId(member.memberId())));
         now(groups.changeAsClassic(
-                group, shard -> shard.classicGroupLeave(Relocated.context(context(ApiKeys.LEAVE_GROUP)), request)));
+                group,
+                false,
+                shard -> shard.classicGroupLeave(Relocated.context(context(ApiKeys.LEAVE_GROUP)), request)));
     }
 
     Errors deleteGroup(String group) {
@@ -345,7 +350,7 @@ public final class SteppedGroups implements AutoCloseable {
     Map<Integer, Long> offsets(String group) {
         var all = new OffsetFetchRequestGroup().setGroupId(group).setTopics(null);
         Map<Integer, Long> offsets = new HashMap<>();
-        now(groups.offsets(all, false)).topics().stream()
+        now(groups.offsets(false, all, false)).topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .forEach(offset -> offsets.put(offset.partitionIndex(), offset.committedOffset()));
         return offsets;

@@ -31,6 +31,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 
@@ -168,6 +175,52 @@ public final class ClassicMessages {
                         .setCommitTimestamp(given.get(key.topic(), key.partition()));
             }
         }
+    }
+
+    // The following responses are frequent or long, and a copy by way of their bytes would cost more than their
+    // content.
+
+    public static OffsetCommitResponseData of(io.regent.kafka4.common.message.OffsetCommitResponseData response) {
+        OffsetCommitResponseData copy = new OffsetCommitResponseData();
+        for (var topic : response.topics()) {
+            OffsetCommitResponseTopic ofTopic = new OffsetCommitResponseTopic().setName(topic.name());
+            for (var partition : topic.partitions()) {
+                ofTopic.partitions()
+                        .add(new OffsetCommitResponsePartition()
+                                .setPartitionIndex(partition.partitionIndex())
+                                .setErrorCode(partition.errorCode()));
+            }
+            copy.topics().add(ofTopic);
+        }
+        return copy;
+    }
+
+    public static OffsetFetchResponseGroup of(
+            io.regent.kafka4.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup response) {
+        OffsetFetchResponseGroup copy =
+                new OffsetFetchResponseGroup().setGroupId(response.groupId()).setErrorCode(response.errorCode());
+        for (var topic : response.topics()) {
+            OffsetFetchResponseTopics ofTopic = new OffsetFetchResponseTopics().setName(topic.name());
+            for (var partition : topic.partitions()) {
+                ofTopic.partitions()
+                        .add(new OffsetFetchResponsePartitions()
+                                .setPartitionIndex(partition.partitionIndex())
+                                .setCommittedOffset(partition.committedOffset())
+                                .setCommittedLeaderEpoch(partition.committedLeaderEpoch())
+                                .setMetadata(partition.metadata())
+                                .setErrorCode(partition.errorCode()));
+            }
+            copy.topics().add(ofTopic);
+        }
+        return copy;
+    }
+
+    public static ListedGroup of(io.regent.kafka4.common.message.ListGroupsResponseData.ListedGroup group) {
+        return new ListedGroup()
+                .setGroupId(group.groupId())
+                .setProtocolType(group.protocolType())
+                .setGroupState(group.groupState())
+                .setGroupType(group.groupType());
     }
 
     /** Returns a function that copies a response, or a part of one, into a new message of Kafka 3.9. */

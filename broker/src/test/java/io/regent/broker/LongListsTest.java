@@ -35,6 +35,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataEndpoint;
@@ -46,6 +48,7 @@ import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.apache.kafka.common.resource.ResourceType;
@@ -281,6 +284,37 @@ class LongListsTest {
                 .contains("error_code=0");
         assertThat(textOf(list, call(list, list.body(prepare(list), 17, Keys.DISTINCT))))
                 .contains("Topic small is a source of more than 16 subtopologies.");
+    }
+
+    @Test
+    void aCreationOfMorePartitionsThanTheHeapHoldsIsRefusedAtOnce() throws IOException {
+        assertThat(validateTopics(1_000, 40_000)).containsExactly(Errors.POLICY_VIOLATION);
+    }
+
+    @Test
+    void aCreationOfTwoHundredThousandPartitionsIsServed() throws IOException {
+        assertThat(validateTopics(5, 40_000)).containsExactly(Errors.NONE);
+    }
+
+    @Test
+    void topicsThatAreTooLargeKeepTheirOwnError() throws IOException {
+        assertThat(validateTopics(5, Integer.MAX_VALUE)).containsExactly(Errors.INVALID_PARTITIONS);
+    }
+
+    private static Set<Errors> validateTopics(int topics, int partitions) throws IOException {
+        CreateTopicsRequestData request = new CreateTopicsRequestData().setValidateOnly(true);
+        for (int i = 0; i < topics; i++) {
+            request.topics()
+                    .add(new CreatableTopic()
+                            .setName("wide-" + i)
+                            .setNumPartitions(partitions)
+                            .setReplicationFactor((short) 1));
+        }
+        try (TestClient client = new TestClient(port).withTimeout(TIMEOUT)) {
+            return client.call(new CreateTopicsRequest.Builder(request).build(), 1)
+                    .errorCounts()
+                    .keySet();
+        }
     }
 
     @Tag("long")

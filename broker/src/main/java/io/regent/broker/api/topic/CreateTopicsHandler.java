@@ -11,6 +11,7 @@ import io.regent.broker.metadata.MetadataCache;
 import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.protocol.KeyedLists;
+import io.regent.controller.core.decision.WriteLimits;
 import io.regent.controller.core.event.ControllerRequests;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.ControllerResponse.CreatedTopic;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -49,15 +51,34 @@ public record CreateTopicsHandler(
         LocalController controller, MetadataCache metadata, TopicConfigs configs, ConfigEntries entries)
         implements RequestHandler {
 
+    /**
+     * The most partitions of one request. Until the response is sent, each can take about 4 KB, and a request of a few
+     * hundred bytes can ask for millions.
+     */
+    private static final long MAX_PARTITIONS =
+            Math.max(200_000, Runtime.getRuntime().maxMemory() / 4_096);
+
     @Override
     public void handle(Request request) {
         controller.requireActive();
         CreateTopicsRequestData data = request.body(CreateTopicsRequest.class).data();
+        long partitions = data.topics().stream()
+                .mapToLong(CreateTopicsHandler::partitionsOf)
+                .sum();
+        if (partitions > MAX_PARTITIONS) {
+            throw new PolicyViolationException("A request may create at most " + MAX_PARTITIONS + " partitions");
+        }
         Responses.sendWhenDone(
                 configs.tieringFor(data.topics().stream().map(CreateTopicsHandler::overrides))
                         .thenCompose(tiering -> create(data, tiering)),
                 request,
                 response -> response);
+    }
+
+    /** A topic without a number counts as one partition, and so does one that is refused for its size anyway. */
+    private static int partitionsOf(CreatableTopic topic) {
+        int partitions = Math.max(topic.numPartitions(), topic.assignments().size());
+        return partitions > WriteLimits.MAX_TOPIC_PARTITIONS ? 1 : Math.max(1, partitions);
     }
 
     private CompletableFuture<CreateTopicsResponse> create(CreateTopicsRequestData data, TieringSupport tiering) {

@@ -219,9 +219,11 @@ class RemovedZnodesTest {
     private void useCluster() throws Exception {
         String topic = createWithRecord();
         var retention = new AlterConfigOp(new ConfigEntry("retention.ms", "-1"), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(retention)))
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        // The client may ask a broker to which the topic has not been announced yet.
+        soon().untilAsserted(() -> admin.incrementalAlterConfigs(Map.of(resource, List.of(retention)))
                 .all()
-                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                .get());
         var acl = new AclBinding(
                 new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
                 new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW));

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
@@ -24,6 +25,9 @@ public final class Calls {
 
     /** The most znodes in one read or delete: even with the longest paths a request stays far below 1 MB. */
     private static final int BATCH = 500;
+
+    /** The most bytes of paths in one read. Names from clients may be far longer than those of topics. */
+    private static final int BATCH_BYTES = 500_000;
 
     private Calls() {}
 
@@ -75,7 +79,9 @@ public final class Calls {
 
     /** Reads these znodes, with at most {@code window} requests in flight. The results have the order of the paths. */
     public static CompletableFuture<List<Optional<Znode>>> readAll(ZkHandle handle, List<String> paths, int window) {
-        return pipeline(batches(paths), window, handle::readAll)
+        int longestBytes = paths.stream().mapToInt(Utils::utf8Length).max().orElse(1);
+        int size = Math.clamp(BATCH_BYTES / longestBytes, 1, BATCH);
+        return pipeline(Lists.partition(paths, size), window, handle::readAll)
                 .thenApply(batches -> batches.stream().flatMap(List::stream).toList());
     }
 

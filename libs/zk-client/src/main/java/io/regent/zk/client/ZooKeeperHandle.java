@@ -15,6 +15,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.WatcherType;
+import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.slf4j.Logger;
@@ -83,7 +84,9 @@ final class ZooKeeperHandle implements ZkHandle {
         if (paths.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return zooKeeper.servers().isOld() ? readOneByOne(paths, null) : readAtOnce(paths);
+        // The client would send none of the reads if one path is invalid, and log an error.
+        boolean fitsOneRequest = !zooKeeper.servers().isOld() && paths.stream().allMatch(ZooKeeperHandle::isValid);
+        return fitsOneRequest ? readAtOnce(paths) : readOneByOne(paths, null);
     }
 
     /**
@@ -103,10 +106,15 @@ final class ZooKeeperHandle implements ZkHandle {
 
     /** A path that ZooKeeper does not allow is treated as a missing znode. */
     private CompletableFuture<Optional<Znode>> readIfValid(String path, Watcher watcher) {
+        return isValid(path) ? read(path, watcher) : CompletableFuture.supplyAsync(Optional::empty, thread);
+    }
+
+    private static boolean isValid(String path) {
         try {
-            return read(path, watcher);
+            PathUtils.validatePath(path);
+            return true;
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.supplyAsync(Optional::empty, thread);
+            return false;
         }
     }
 
@@ -115,16 +123,14 @@ final class ZooKeeperHandle implements ZkHandle {
         zooKeeper.multi(
                 paths.stream().map(Op::getData).toList(),
                 (rc, p, ctx, results) -> {
-                    if (results == null || rc == Code.BADARGUMENTS.intValue()) {
+                    if (results == null) {
                         fail(future, rc, paths.getFirst());
                     } else {
                         settleReads(future, paths, results);
                     }
                 },
                 null);
-        // The client sends none of the reads if one path is invalid.
-        return future.exceptionallyCompose(
-                thrown -> ZkFailure.of(thrown).is(Code.BADARGUMENTS) ? readOneByOne(paths, null) : future);
+        return future;
     }
 
     private void settleReads(

@@ -3,6 +3,10 @@ package io.regent.zk.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.regent.metadata.znode.ConfigChangeZnode;
 import io.regent.metadata.znode.ConfigZnode;
 import io.regent.metadata.znode.ConfigZnode.EntityType;
@@ -15,13 +19,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 @Tag("thorough")
 class EntityConfigsTest {
@@ -50,6 +57,32 @@ class EntityConfigsTest {
         assertThat(now).containsExactly(Map.entry("retention.ms", "1"));
         assertThat(stored(ORDERS)).isEqualTo(now);
         assertThat(announced()).containsExactly("topics/orders");
+    }
+
+    @Test
+    void namesThatTogetherExceedARequestAreReadInSeveral() throws Exception {
+        List<String> names =
+                IntStream.range(0, 40).mapToObj(i -> i + "u".repeat(30_000)).toList();
+
+        assertThat(get(configs.read(EntityType.USERS, names)).values())
+                .hasSize(40)
+                .allMatch(Map::isEmpty);
+    }
+
+    @Test
+    void aNameThatZooKeeperForbidsHasNoOverridesAndIsNotLogged() throws Exception {
+        get(configs.change(EntityType.TOPICS, "orders", with("retention.ms", "1")));
+        Logger ofClient = (Logger) LoggerFactory.getLogger(ZooKeeper.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        ofClient.addAppender(log);
+        try {
+            assertThat(get(configs.read(EntityType.TOPICS, List.of("..", "orders"))))
+                    .isEqualTo(Map.of("..", Map.of(), "orders", Map.of("retention.ms", "1")));
+        } finally {
+            ofClient.detachAppender(log);
+        }
+        assertThat(log.list).noneMatch(line -> line.getLevel().equals(Level.ERROR));
     }
 
     @Test

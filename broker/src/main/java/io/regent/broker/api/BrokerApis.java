@@ -62,6 +62,7 @@ import io.regent.broker.api.txn.TransactionAdminHandler;
 import io.regent.broker.api.txn.TransactionHandler;
 import io.regent.broker.api.txn.TxnOffsetCommitHandler;
 import io.regent.broker.api.txn.WhileConnected;
+import io.regent.broker.config.AuthorizerKeys;
 import io.regent.broker.config.ConfigStore;
 import io.regent.broker.config.DynamicConfig;
 import io.regent.broker.coordination.TransactionService;
@@ -204,7 +205,8 @@ public final class BrokerApis implements AutoCloseable {
                 .features(components.features())
                 .health(health)
                 .clients(clients)
-                .standby(isStandbyBehind);
+                .standby(isStandbyBehind)
+                .pluginAuthorizer(AuthorizerKeys.isPlugin(config));
         registerData(router);
         registerGroups(router);
         registerTransactions(router);

@@ -98,6 +98,7 @@ final class RequestDispatcher {
                 ? bytes <= (key == ApiKeys.PRODUCE ? MAX_QUICK_PRODUCE_BYTES : MAX_QUICK_BYTES)
                 : bytes <= MAX_BRIEF_BYTES && handler.isBrief(key);
         return isSmall
+                && !handler.needsHandlerThread(key)
                 && traffic != TrafficClass.BULK
                 && exchange.connection().peer().wasQuick()
                 && exchange.connection().loop().takesJobs();

@@ -40,6 +40,11 @@ public interface RequestHandler {
         return false;
     }
 
+    /** Whether requests of this type get a handler thread, although they are quick or brief. */
+    default boolean needsHandlerThread(ApiKeys key) {
+        return false;
+    }
+
     /** What an ApiVersions request gets before a SASL login, when no request is handled yet. */
     default ApiVersionsResponse apiVersions() {
         return versionsOf(ApiKeys.zkBrokerApis()).get();

@@ -11,6 +11,7 @@ import io.regent.broker.network.Request;
 import io.regent.broker.network.RequestHandler;
 import io.regent.broker.protocol.DeletedOffsets;
 import io.regent.broker.protocol.KeyedLists;
+import io.regent.common.Blocking;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -105,6 +106,10 @@ public record GroupOffsetsHandler(GroupRequests groups, ZooKeeperOffsetsHandler 
 
     private void fetch(Request request) {
         OffsetFetchRequest body = request.body(OffsetFetchRequest.class);
+        if (body.groups().stream().anyMatch(group -> group.topics() == null)) {
+            // A monitor's small request for all offsets of its groups may have a very large response.
+            Blocking.begins();
+        }
         List<CompletableFuture<OffsetFetchResponseGroup>> fetched = withFewRepetitions(body.groups()).stream()
                 .map(group -> fetch(group, body, request.access()))
                 .toList();

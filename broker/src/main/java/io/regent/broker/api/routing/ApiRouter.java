@@ -38,8 +38,6 @@ public final class ApiRouter implements RequestHandler {
             ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
             ApiKeys.LIST_PARTITION_REASSIGNMENTS,
             ApiKeys.FIND_COORDINATOR,
-            ApiKeys.DESCRIBE_GROUPS,
-            ApiKeys.DELETE_GROUPS,
             ApiKeys.OFFSET_DELETE,
             ApiKeys.DESCRIBE_TRANSACTIONS,
             ApiKeys.LIST_TRANSACTIONS,
@@ -47,10 +45,15 @@ public final class ApiRouter implements RequestHandler {
             ApiKeys.ADD_OFFSETS_TO_TXN,
             ApiKeys.END_TXN);
 
+    /** These repeat the same few questions to the authorizer, so a plug-in usually has its decisions cached. */
+    private static final Set<ApiKeys> STEADY = Set.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.CONSUMER_GROUP_HEARTBEAT);
+
     private final Map<ApiKeys, RequestHandler> handlers;
+    private final boolean hasPluginAuthorizer;
     private final Supplier<ApiVersionsResponse> versions;
 
-    private ApiRouter(Map<ApiKeys, RequestHandler> handlers) {
+    private ApiRouter(Map<ApiKeys, RequestHandler> handlers, boolean hasPluginAuthorizer) {
+        this.hasPluginAuthorizer = hasPluginAuthorizer;
         this.handlers = handlers;
         this.versions = RequestHandler.versionsOf(handlers.keySet());
     }
@@ -84,6 +87,11 @@ public final class ApiRouter implements RequestHandler {
         };
     }
 
+    @Override
+    public boolean needsHandlerThread(ApiKeys key) {
+        return hasPluginAuthorizer && !STEADY.contains(key);
+    }
+
     /** A request whose api key has no handler closes the connection, as Kafka does with keys it has not enabled. */
     @Override
     public void handle(Request request) {
@@ -104,7 +112,15 @@ public final class ApiRouter implements RequestHandler {
         private Supplier<ClientReport> clients = () -> ClientReport.Missing.UNSUPPORTED;
         private BooleanSupplier isStandbyBehind = () -> false;
 
+        private boolean hasPluginAuthorizer;
+
         private Builder() {}
+
+        /** A plug-in may ask a remote service, which must not delay the other connections of a network thread. */
+        public Builder pluginAuthorizer(boolean isPresent) {
+            hasPluginAuthorizer = isPresent;
+            return this;
+        }
 
         /** Sets the features that ApiVersions lists. */
         public Builder features(FeatureGate gate) {
@@ -167,7 +183,7 @@ public final class ApiRouter implements RequestHandler {
             all.putIfAbsent(
                     ApiKeys.API_VERSIONS,
                     new ApiVersionsHandler(advertised, features, health, clients, isStandbyBehind));
-            return new ApiRouter(all);
+            return new ApiRouter(all, hasPluginAuthorizer);
         }
     }
 }

@@ -147,4 +147,14 @@ class ApiRouterTest {
         assertThatThrownBy(() -> builder.register(ApiKeys.FETCH, Rule.OPEN, UNUSED))
                 .hasMessageContaining("FETCH");
     }
+
+    @Test
+    void onlyAPluginAuthorizerKeepsCommitsOffTheNetworkThreadAndNeverWrites() {
+        ApiRouter withPlugin = ApiRouter.builder().pluginAuthorizer(true).build();
+
+        assertThat(withPlugin.needsHandlerThread(ApiKeys.OFFSET_COMMIT)).isTrue();
+        assertThat(withPlugin.needsHandlerThread(ApiKeys.PRODUCE)).isFalse();
+        assertThat(ApiRouter.builder().build().needsHandlerThread(ApiKeys.OFFSET_COMMIT))
+                .isFalse();
+    }
 }

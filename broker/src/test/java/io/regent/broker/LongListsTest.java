@@ -1,5 +1,6 @@
 package io.regent.broker;
 
+import com.google.common.primitives.Longs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -287,6 +288,18 @@ class LongListsTest {
     }
 
     @Test
+    void moreConfigsThanTheHeapHoldsAreRefusedBeforeTheyAreParsed() throws IOException {
+        RequestList list = list("DescribeConfigs resources.configuration_keys");
+        Map<String, Object> values = prepare(list);
+        ByteBuffer most = list.body(values, RequestSanityCheck.MAX_CONFIGS, Keys.EQUAL);
+        ByteBuffer tooMany = list.body(values, RequestSanityCheck.MAX_CONFIGS + 1, Keys.EQUAL);
+
+        assertThat(RequestSanityCheck.checkBody(header(list), false, most, 1 << 30)).isPositive();
+        assertThatThrownBy(() -> RequestSanityCheck.checkBody(header(list), false, tooMany, 1 << 30))
+                .hasMessageContaining("its lists have more than");
+    }
+
+    @Test
     void aCreationOfMorePartitionsThanTheHeapHoldsIsRefusedAtOnce() throws IOException {
         assertThat(validateTopics(1_000, 40_000)).containsExactly(Errors.POLICY_VIOLATION);
     }
@@ -406,7 +419,9 @@ class LongListsTest {
         ByteBuffer sample = list.body(values, length, isGrid ? keys : Keys.DISTINCT);
         int counted = RequestSanityCheck.checkBody(header(list), false, sample, HEAP_BYTES);
         long bytes = list.body(values, length, keys).remaining();
-        return (int) Math.min((long) entries * length / (counted + 1), MAX_BODY_BYTES * length / bytes);
+        boolean hasBrokerIds = list.path().endsWith("broker_ids") || list.path().endsWith("replicas");
+        long most = hasBrokerIds ? Long.MAX_VALUE : Math.max(LIMIT, RequestSanityCheck.MAX_CONFIGS);
+        return (int) Longs.min((long) entries * length / (counted + 1), MAX_BODY_BYTES * length / bytes, most);
     }
 
     private static RequestHeader header(RequestList list) {

@@ -1,11 +1,11 @@
 package io.regent.broker;
 
-import com.google.common.primitives.Longs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.MoreCollectors;
+import com.google.common.primitives.Longs;
 import io.regent.broker.RequestList.Keys;
 import io.regent.broker.api.routing.Repetitions;
 import io.regent.broker.network.TestClient;
@@ -294,7 +294,8 @@ class LongListsTest {
         ByteBuffer most = list.body(values, RequestSanityCheck.MAX_CONFIGS, Keys.EQUAL);
         ByteBuffer tooMany = list.body(values, RequestSanityCheck.MAX_CONFIGS + 1, Keys.EQUAL);
 
-        assertThat(RequestSanityCheck.checkBody(header(list), false, most, 1 << 30)).isPositive();
+        assertThat(RequestSanityCheck.checkBody(header(list), false, most, 1 << 30))
+                .isPositive();
         assertThatThrownBy(() -> RequestSanityCheck.checkBody(header(list), false, tooMany, 1 << 30))
                 .hasMessageContaining("its lists have more than");
     }

@@ -72,8 +72,17 @@ public final class RequestSanityCheck {
      * The weight of an element of these lists, in parts. Such an element adds nothing to the response, and a broker id
      * is not even an object.
      */
-    private static final Map<String, Integer> PARTS_OF_DETAILS =
-            Map.of("replicas", 1, "broker_ids", 1, "configs", PARTS_PER_CONFIG, "configuration_keys", PARTS_PER_CONFIG, "ops", PARTS_PER_CONFIG);
+    private static final Map<String, Integer> PARTS_OF_DETAILS = Map.of(
+            "replicas",
+            1,
+            "broker_ids",
+            1,
+            "configs",
+            PARTS_PER_CONFIG,
+            "configuration_keys",
+            PARTS_PER_CONFIG,
+            "ops",
+            PARTS_PER_CONFIG);
 
     /**
      * The most configs of one request, unless the heap allows more entries: six for each topic of a large cluster. Four

@@ -182,6 +182,18 @@ class UnannouncedTopicsTest {
                 .containsOnlyKeys(Errors.UNKNOWN_TOPIC_ID);
     }
 
+    @Test
+    void aJavaConsumerCanReadTheErrorForADeletedTopic() throws Exception {
+        UnannouncedTopics none = new UnannouncedTopics(cache, List.of(), nowNanos::get, 20);
+        announce(List.of(leads("orders", 1)));
+
+        // The consumer's network thread calls this method, which throws if a topic has no name.
+        assertThat(requestById(none, Uuid.randomUuid())
+                        .get(10, TimeUnit.SECONDS)
+                        .errors())
+                .containsExactly(Map.entry("", Errors.UNKNOWN_TOPIC_ID));
+    }
+
     /** Sends Metadata as a Java consumer does that has subscribed to a regular expression. */
     private CompletableFuture<MetadataResponse> requestById(UnannouncedTopics unannounced, Uuid id) {
         ApiRouter.Builder router = ApiRouter.builder();

@@ -48,7 +48,7 @@ public final class Rounds {
             if (slice.compareTo(QUIET_TIME) < 0) {
                 break;
             }
-            // Compilers go on while other parties have the load, so a party is judged by the whole round.
+            // Compilers run while other parties have the load, so a party is judged by the whole round.
             Map<Party, CpuTime> starts = new LinkedHashMap<>();
             cold.keySet().forEach(party -> starts.put(party, party.clock().get()));
             for (Party party : cold.keySet()) {

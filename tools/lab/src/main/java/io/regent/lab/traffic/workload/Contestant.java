@@ -14,7 +14,7 @@ import org.apache.kafka.common.KafkaException;
 
 /**
  * One system in one workload: its load, which is checked and replaced whenever it is full, and its figures. After a
- * failure it does nothing more, so that the other systems can go on. One thread.
+ * failure it does nothing more, so that the other systems continue. One thread.
  */
 final class Contestant implements AutoCloseable {
     private final String name;

@@ -20,9 +20,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * and resumed when a thread has taken a request. Each connection is parked at most once at a time. Any thread may call
  * it; it never blocks.
  *
- * <p>Quick requests are Produce requests of up to 256 KiB, Fetch requests of up to 16 KiB, heartbeats, and requests of
- * up to 512 bytes for metadata or settings. One that has waited 10 ms goes to a handler thread, so that more cores are
- * used.
+ * <p>Quick requests are Produce requests of up to 256 KiB, and fetches, commits and requests of group members of up to
+ * 16 KiB. Requests of up to 512 bytes for metadata, settings or transactions count too. One that has waited 10 ms goes
+ * to a handler thread, so that more cores are used.
  */
 final class RequestDispatcher {
 

@@ -22,8 +22,8 @@ public final class HeartbeatChecks {
     private static final int NO_TIMEOUT = -1;
 
     /**
-     * The most subtopologies that may read one topic, of which Kafka Streams has one. Each gets a task for every
-     * partition, before the size of the group is checked.
+     * The most subtopologies that may read one topic. Kafka Streams never sends more than one. Each gets a task for
+     * every partition before the size of the group is checked.
      */
     private static final int MAX_READERS = 16;
 

@@ -46,8 +46,11 @@ class DrillIT {
     void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
         Path html = directory.resolve("report.html");
         Path json = directory.resolve("figures.json");
+        // A slow machine meets this limit, but a failover that waits for the session does not.
         String report = PeerProcess.regent(
                 "drill",
+                "--expect=" + LONG_SESSION_MS * 3 / 4,
+                sessionTimeout(LONG_SESSION_MS),
                 "--kills",
                 "3",
                 "--pause",

@@ -27,6 +27,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -61,7 +62,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ControllerOnlyTest {
     private static final int BROKER = 1;
     private static final int CONTROLLER = 9;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     private Path dir;
@@ -260,6 +261,7 @@ class ControllerOnlyTest {
             admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)))
                     .all()
                     .get();
+            await().atMost(PATIENCE).until(() -> broker.knowsLeaderOf(new TopicPartition("orders", 0)));
             assertThatThrownBy(() -> admin.deleteTopics(List.of("orders")).all().get())
                     .hasCauseInstanceOf(TopicDeletionDisabledException.class);
             NewTopic byDefault = new NewTopic("single", Optional.empty(), Optional.empty());

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RemovedZnodesTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** A row begins up to two terms itself, and each removed znode may end one. A loop begins ten at once. */
     private static final int MAX_TERMS = 6;
@@ -141,6 +141,16 @@ class RemovedZnodesTest {
             admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), reversed))
                     .all()
                     .get();
+            soon().until(() -> admin.describeTopics(List.of(topic))
+                            .allTopicNames()
+                            .get()
+                            .get(topic)
+                            .partitions()
+                            .getFirst()
+                            .replicas()
+                            .getFirst()
+                            .id()
+                    == 2);
         }
         int firstEpoch = controllerEpoch();
         Map<String, byte[]> saved = new LinkedHashMap<>();

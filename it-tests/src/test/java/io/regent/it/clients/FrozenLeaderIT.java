@@ -66,6 +66,8 @@ class FrozenLeaderIT {
                             "-C",
                             "-q",
                             "-u",
+                            "-m",
+                            Long.toString(ItCluster.TIMEOUT.toSeconds()),
                             "-b",
                             address,
                             "-t",

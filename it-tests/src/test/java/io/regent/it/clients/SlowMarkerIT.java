@@ -9,6 +9,7 @@ import io.regent.it.fixtures.ItCluster;
 import io.regent.local.cluster.NodeName;
 import io.regent.local.process.Signal;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -39,17 +40,20 @@ class SlowMarkerIT {
     private static final String HEALTHY = "healthy";
     private static final String HANGING = "hanging";
     /** Longer than the test waits for anything, so that no timeout ends the wait for the follower. */
-    private static final String LONG_MS = "300000";
+    private static final int LONG_MS = 300_000;
 
     @Test
     void aTransactionOnHealthyPartitionsCompletesWhileAnotherWaitsForAHungFollower() throws Exception {
         Map<String, String> settings = Map.of(
-                "transaction.state.log.num.partitions", "1",
-                "transaction.state.log.min.isr", "1",
-                "request.timeout.ms", LONG_MS,
-                "replica.lag.time.max.ms", LONG_MS,
-                "zookeeper.session.timeout.ms", LONG_MS);
-        try (ItCluster nodes = ItCluster.start(2, settings)) {
+                "transaction.state.log.num.partitions",
+                "1",
+                "transaction.state.log.min.isr",
+                "1",
+                "request.timeout.ms",
+                Integer.toString(LONG_MS),
+                "replica.lag.time.max.ms",
+                Integer.toString(LONG_MS));
+        try (ItCluster nodes = ItCluster.startWithSessionsOf(LONG_MS, 2, settings)) {
             int leader = nodes.controllerFirst().getFirst();
             int follower = nodes.controllerFirst().getLast();
             nodes.create(ItCluster.placed(Topic.TRANSACTION_STATE_TOPIC_NAME, List.of(List.of(leader))));
@@ -58,8 +62,8 @@ class SlowMarkerIT {
             nodes.create(ItCluster.placed(HANGING, List.of(List.of(leader, follower))));
             try (KafkaProducer<String, String> slow = producer(nodes, SLOW);
                     KafkaProducer<String, String> healthy = producer(nodes, HEALTHY);
-                    BrokerProbe probe = nodes.probe(NodeName.broker(leader));
-                    BrokerProbe operator = nodes.probe(NodeName.broker(leader))) {
+                    BrokerProbe probe = nodes.probe(NodeName.broker(leader), ItCluster.TIMEOUT);
+                    BrokerProbe operator = nodes.probe(NodeName.broker(leader), Duration.ofMillis(LONG_MS))) {
                 begin(slow, SLOW, "first");
                 begin(healthy, HEALTHY, "first");
                 nodes.signal(follower, Signal.STOP);

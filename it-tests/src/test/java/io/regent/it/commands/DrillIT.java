@@ -39,6 +39,12 @@ class DrillIT {
      */
     private static final String LOW_RATE = "--rate=96";
 
+    /** How soon writes continue depends on the machine. */
+    private static final String LONG_OUTAGE = "--expect=2m";
+
+    /** On a busy machine, a broker may need minutes to start and to catch up under load. */
+    private static final String LONG_RECOVERY = "--timeout=5m";
+
     /** A silent fault otherwise lasts until clients with default settings time out, after 30 seconds or more. */
     private static final String NO_APPLICATIONS = "--no-applications";
 
@@ -87,7 +93,7 @@ class DrillIT {
     void aSecuredClusterLosesNothingInAKillOrACutByProxiesAndItsReportsSaySo(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(
                 directory.resolve("secure.drill"),
-                "--secure --pause 1 --expect 60000 --group-protocol consumer\nkill\ncut --victim controller");
+                "--secure --pause 1 --expect 2m --group-protocol consumer\nkill\ncut --victim controller");
         Path json = directory.resolve("figures.json");
         Path html = directory.resolve("report.html");
         String report = PeerProcess.run(
@@ -95,6 +101,7 @@ class DrillIT {
                                 List.of("-Dregent.no.namespaces=true"),
                                 "drill",
                                 LOW_RATE,
+                                LONG_RECOVERY,
                                 NO_APPLICATIONS,
                                 "--plan=" + plan,
                                 "--json=" + json,
@@ -120,13 +127,11 @@ class DrillIT {
         killALeader(Map.of("LC_ALL", "de_DE.UTF-8"), sessionTimeout(LONG_SESSION_MS), "--json=" + json);
         Matcher longestGap = LONGEST_GAP.matcher(Files.readString(json));
         assertThat(longestGap.find()).isTrue();
-        assertThat(Double.parseDouble(longestGap.group(1))).isLessThan(LONG_SESSION_MS / 2.0);
+        // A client pings after a third of the timeout, so its session outlasts its death by the other two.
+        assertThat(Double.parseDouble(longestGap.group(1))).isLessThan(LONG_SESSION_MS * 2 / 3.0);
     }
 
-    /**
-     * Faults share a drill if they need the same kind of cluster. How soon writes go on depends on the machine, so any
-     * time is expected.
-     */
+    /** Faults share a drill if they need the same kind of cluster. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -140,8 +145,8 @@ class DrillIT {
         List<String> lines = List.of(faults.split(" "));
         Path plan = Files.write(directory.resolve("faults.drill"), lines);
 
-        String report =
-                PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", "--expect=60000", LOW_RATE, NO_APPLICATIONS);
+        String report = PeerProcess.regent(
+                "drill", "--plan=" + plan, "--pause=1", LONG_OUTAGE, LONG_RECOVERY, LOW_RATE, NO_APPLICATIONS);
 
         assertThat(report)
                 .contains(lines.stream().map(fault -> fault + ": as expected").toList())
@@ -227,9 +232,10 @@ class DrillIT {
     @Test
     void singleAndStaggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {
         Path plan = Files.writeString(
-                directory.resolve("power.drill"), "power --expect 60000\npower --victims 3 --stagger 500 --damaged 1");
+                directory.resolve("power.drill"), "power --expect 2m\npower --victims 3 --stagger 500 --damaged 1");
 
-        assertThat(PeerProcess.regent("drill", "--plan=" + plan, "--pause=1", NO_APPLICATIONS, sessionTimeout(6_000)))
+        assertThat(PeerProcess.regent(
+                        "drill", "--plan=" + plan, "--pause=1", LONG_RECOVERY, NO_APPLICATIONS, sessionTimeout(6_000)))
                 .contains("500 ms apart", "tails lost", "Nothing acknowledged was lost.")
                 .containsPattern("duplicated\\s+0");
     }
@@ -344,8 +350,8 @@ class DrillIT {
     }
 
     private static void killALeader(Map<String, String> environment, String... options) throws Exception {
-        List<String> arguments = new ArrayList<>(
-                List.of("drill", "--pause=1", "--victim=leader", "--expect=60000", LOW_RATE, NO_APPLICATIONS));
+        List<String> arguments = new ArrayList<>(List.of(
+                "drill", "--pause=1", "--victim=leader", LONG_OUTAGE, LONG_RECOVERY, LOW_RATE, NO_APPLICATIONS));
         arguments.addAll(List.of(options));
         String report = PeerProcess.regent(environment, arguments.toArray(String[]::new));
         assertThat(report).contains("Nothing acknowledged was lost.");

@@ -9,6 +9,7 @@ import io.regent.testing.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.junit.jupiter.api.AfterAll;
@@ -74,9 +77,19 @@ class ContainerIT {
                     .contains("first");
 
             Files.move(container.path("data/log/regent-zookeeper"), container.path("lost"));
-            var _ = container.shell("regent topic create a b c --timeout 5s" + bootstrap
-                    + " && regent topic delete a b c --timeout 5s" + bootstrap);
-            assertThat(container.awaitExitCode()).isOne();
+            Admin admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + port));
+            try {
+                // The container ends during one of these requests, so the test waits for neither.
+                List<String> topics = List.of("a", "b", "c");
+                var _ = admin.createTopics(topics.stream()
+                                .map(name -> new NewTopic(name, 1, (short) 1))
+                                .toList())
+                        .all()
+                        .whenComplete((_, _) -> admin.deleteTopics(topics));
+                assertThat(container.awaitExitCode()).isOne();
+            } finally {
+                admin.close(Duration.ZERO);
+            }
             assertThat(container.log()).contains("the container's ZooKeeper has failed");
         }
     }
@@ -127,7 +140,7 @@ class ContainerIT {
                     .shell("kafka-broker-api-versions --bootstrap-server=localhost:" + tlsPort + " --command-config "
                             + client)
                     .succeeded();
-            assertThat(container.shell("cub kafka-ready -b localhost:" + port + " 1 5; cub kafka-ready -b localhost:"
+            assertThat(container.shell("cub kafka-ready -b localhost:" + port + " 1 60; cub kafka-ready -b localhost:"
                             + port + " 2 0"))
                     .matches(result -> result.exitCode() == 1)
                     .extracting(PeerProcess.Result::output)

@@ -26,7 +26,7 @@ class FailoverTutorialsIT {
     private static final String DRILL_LINES = """
             Starting ZooKeeper and 3 brokers of Regent
             12 partitions, 3 replicas, min.insync.replicas 2
-            Load: 600 records/s with acks=all, idempotent
+            Load: # records/s with acks=all, idempotent
             Kill 1 of 1: kill -9 broker #, the controller in epoch #, leader of # of 12 partitions
             0 ms killed broker # (kill -9 #)
             # ms noticed by a client: its connection to broker # closed
@@ -70,10 +70,11 @@ class FailoverTutorialsIT {
         List<String> commands = commands("drill");
         assertThat(commands).hasSize(1);
 
-        // The drill's own limit is one of speed, which a busy machine may miss.
-        String printed = run(commands.getLast() + " --expect 2m");
+        // The drill's own limits are of speed, which a busy machine may miss. Its default rate would fill a core.
+        String printed = run(commands.getLast() + " --expect 2m --timeout 5m --rate 96");
 
         assertShownAndPrinted(DRILL_LINES, "drill", printed);
+        assertThat(page("drill")).contains("Load: 600 records/s");
         assertThat(unpacked.home().resolve("drill.html"))
                 .content()
                 .contains("<span>/controller</span>", "session timeout");

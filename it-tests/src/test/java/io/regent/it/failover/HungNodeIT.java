@@ -23,16 +23,12 @@ import org.junit.jupiter.api.Test;
 class HungNodeIT {
 
     private static final String TOPIC = "held";
-    private static final int SESSION_TIMEOUT_MS = 40_000;
+    private static final int SESSION_TIMEOUT_MS = 120_000;
     /** Longer than a live process may pause on a busy machine. */
     private static final String TIMEOUT_MS = "5000";
 
     /** Three nodes notice silence together. */
-    private static final Map<String, String> SILENCE = Map.of(
-            "regent.failure.silence.timeout.ms",
-            TIMEOUT_MS,
-            "zookeeper.session.timeout.ms",
-            Integer.toString(SESSION_TIMEOUT_MS));
+    private static final Map<String, String> SILENCE = Map.of("regent.failure.silence.timeout.ms", TIMEOUT_MS);
 
     /** One of two nodes alone decides by heartbeats. Only the unsafe failover replaces a silent leader of Kafka's. */
     private static final Map<String, String> HEARTBEATS = Map.of(
@@ -48,7 +44,7 @@ class HungNodeIT {
 
     @Test
     void aHungControllerLosesItsTermAndItsLeadersAndComesBackFenced() throws Exception {
-        try (ItCluster cluster = ItCluster.start(3, SILENCE);
+        try (ItCluster cluster = ItCluster.startWithSessionsOf(SESSION_TIMEOUT_MS, 3, SILENCE);
                 ZooKeeperView view = cluster.zooKeeper()) {
             ActiveController before = cluster.controller();
             int hung = before.brokerId();
@@ -83,7 +79,10 @@ class HungNodeIT {
         int regent = 1;
         int kafka = 2;
         try (MixedCluster cluster = MixedCluster.startWithController(
-                        kafka, 2, new MixedLauncher().kafka("kafka-3.9", kafka), HEARTBEATS);
+                        kafka, 2, new MixedLauncher().kafka("kafka-3.9", kafka), HEARTBEATS, nodes -> {
+                            nodes.allowSessionsOf(SESSION_TIMEOUT_MS);
+                            nodes.startZooKeeper();
+                        });
                 ZooKeeperView view = cluster.nodes().zooKeeper()) {
             ActiveController before = cluster.nodes().controller();
             cluster.nodes().create(ItCluster.placed(TOPIC, List.of(List.of(kafka, regent))));

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,15 +33,15 @@ class MisconfiguredBrokerIT {
 
     private ItCluster cluster;
 
-    @BeforeEach
-    void startCluster() throws Exception {
+    private void startCluster(int... victims) throws Exception {
         mixed = MixedCluster.startWithController(
-                CONTROLLER, 3, new MixedLauncher(), Map.of(), MixedCluster.withShortSessions(CONTROLLER));
+                CONTROLLER, 3, new MixedLauncher(), Map.of(), MixedCluster.withShortSessions(victims));
         cluster = mixed.nodes();
     }
 
     @Test
     void aBrokerWithoutSuperUsersGetsTheControllerNeitherFromAWorkingNodeNorFromADeadOne() throws Exception {
+        startCluster(CONTROLLER);
         NumberedTopic topic =
                 new NumberedTopic(cluster, List.of(HEALTHY, CONTROLLER), Map.of("min.insync.replicas", "2"));
         topic.write(10);
@@ -61,6 +60,7 @@ class MisconfiguredBrokerIT {
 
     @Test
     void aBrokerWithAnInterBrokerListenerOfItsOwnDoesNotMakeTheControllerResign() throws Exception {
+        startCluster();
         String listeners =
                 "PLAINTEXT://127.0.0.1:" + cluster.portOf(MISCONFIGURED) + ",OWN://127.0.0.1:" + TestPorts.next();
 

@@ -86,9 +86,10 @@ class RetriedBatchIT {
     /** An admin client could wait for the paused broker. */
     private void electPreferredLeader(int controller, NumberedTopic topic) throws Exception {
         ElectLeadersRequest request = new ElectLeadersRequest.Builder(
-                        ElectionType.PREFERRED, Set.of(new TopicPartition(topic.name(), 0)), 5_000)
+                        ElectionType.PREFERRED, Set.of(new TopicPartition(topic.name(), 0)), (int)
+                                ItCluster.TIMEOUT.toMillis())
                 .build();
-        try (BrokerProbe probe = cluster.probe(NodeName.broker(controller))) {
+        try (BrokerProbe probe = cluster.probe(NodeName.broker(controller), ItCluster.TIMEOUT)) {
             assertThat(probe.send(request.apiKey(), request.version(), request).errorCounts())
                     .containsOnlyKeys(Errors.NONE);
         }

@@ -1,13 +1,9 @@
 package io.regent.it.failover;
 
-import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.NumberedTopic;
-import io.regent.local.cluster.NodeName;
-import io.regent.local.node.RegentLauncher;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -16,18 +12,11 @@ import org.junit.jupiter.api.Test;
 /** The sessions outlast the test, so only verdicts can move a role. */
 @Tag("thorough")
 class SecondKillIT {
-    private static final String SESSION_MS = "3600000";
+    private static final int SESSION_MS = 3_600_000;
 
     @Test
     void theLastBrokerTakesOverWhenTheControllerAndThenItsSuccessorAreKilled() throws Exception {
-        try (ItCluster cluster =
-                ItCluster.prepare(3, Map.of("zookeeper.session.timeout.ms", SESSION_MS), new RegentLauncher())) {
-            Files.writeString(
-                    cluster.local().files().properties(NodeName.ZOOKEEPER),
-                    "\nmaxSessionTimeout=" + SESSION_MS,
-                    APPEND);
-            cluster.startZooKeeper();
-            cluster.restore();
+        try (ItCluster cluster = ItCluster.startWithSessionsOf(SESSION_MS, 3, Map.of())) {
             NumberedTopic topic = new NumberedTopic(cluster, List.of(1, 2, 3), Map.of("min.insync.replicas", "1"));
             topic.write(10);
 

@@ -56,7 +56,7 @@ class LeaveForKRaftIT {
     void startZooKeeper() throws Exception {
         cluster =
                 ItCluster.startZooKeeperFor(BROKERS.size(), Map.of("offsets.topic.replication.factor", "1"), launcher);
-        regentController = new ControllerNode(cluster, directory);
+        regentController = new ControllerNode(cluster, directory, ItCluster.SHORT_SESSION);
         migration = new KRaftMigration(cluster, launcher, directory);
     }
 

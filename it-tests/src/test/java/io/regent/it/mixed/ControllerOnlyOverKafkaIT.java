@@ -55,7 +55,7 @@ class ControllerOnlyOverKafkaIT {
     void startKafka() throws Exception {
         cluster = MixedCluster.startWithController(
                 KAFKA, 2, new MixedLauncher().kafka("kafka-3.9", KAFKA, OTHER_KAFKA), Map.of());
-        controllerNode = new ControllerNode(cluster.nodes(), directory);
+        controllerNode = new ControllerNode(cluster.nodes(), directory, ItCluster.SHORT_SESSION);
         zooKeeper = cluster.nodes().zooKeeper();
         admin = cluster.nodes().admin();
     }

@@ -76,7 +76,7 @@ class KafkaUnderRegentIT {
             cluster.startBroker(broker);
         }
         cluster.awaitServing(1, 2, 3);
-        controller = new ControllerNode(cluster, directory);
+        controller = new ControllerNode(cluster, directory, ItCluster.SHORT_SESSION);
         controller.start();
     }
 

@@ -163,7 +163,7 @@ class RetentionOnOldKafkaIT {
         var all = new ConfigResource(ConfigResource.Type.BROKER, "");
         var config = new AlterConfigsRequest.Config(
                 List.of(new AlterConfigsRequest.ConfigEntry("message.max.bytes", "2000000")));
-        try (BrokerProbe probe = cluster.probe(NodeName.broker(broker))) {
+        try (BrokerProbe probe = cluster.probe(NodeName.broker(broker), ItCluster.TIMEOUT)) {
             return probe.send(new AlterConfigsRequest.Builder(Map.of(all, config), false), AlterConfigsResponse.class)
                     .errors()
                     .get(all);

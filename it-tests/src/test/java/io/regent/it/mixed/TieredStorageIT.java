@@ -100,11 +100,7 @@ class TieredStorageIT {
                             nodes.startZooKeeper();
                         })
                 .nodes();
-        controller = new ControllerNode(
-                cluster,
-                directory,
-                "listeners=PLAINTEXT://127.0.0.1:" + CONTROLLER_PORT,
-                "zookeeper.session.timeout.ms=18000");
+        controller = new ControllerNode(cluster, directory, "listeners=PLAINTEXT://127.0.0.1:" + CONTROLLER_PORT);
         admin = cluster.admin();
         commands = new TypedCommands("-b 127.0.0.1:" + cluster.portOf(KAFKA));
         archive = new NumberedTopic(cluster, List.of(KAFKA), TIERED);

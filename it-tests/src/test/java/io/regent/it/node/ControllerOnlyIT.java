@@ -37,8 +37,8 @@ class ControllerOnlyIT {
 
     @BeforeEach
     void startClusterAndLoad() throws Exception {
-        cluster = ItCluster.start(2, Map.of("zookeeper.session.timeout.ms", "6000"));
-        controllerNode = new ControllerNode(cluster, dir);
+        cluster = ItCluster.start(2, Map.of());
+        controllerNode = new ControllerNode(cluster, dir, ItCluster.SHORT_SESSION);
         createTopic(TOPIC);
         load = new AckedLoad(cluster.bootstrap(), TOPIC);
         load.awaitMore(100);

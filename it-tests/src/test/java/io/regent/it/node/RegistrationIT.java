@@ -31,15 +31,15 @@ import org.junit.jupiter.api.io.TempDir;
 @ColdJvms
 class RegistrationIT {
 
-    /** The longest session that ZooKeeper grants. It outlasts each wait of the test. */
-    private static final Map<String, String> LONG_SESSIONS = Map.of("zookeeper.session.timeout.ms", "40000");
+    /** It outlasts each wait of the test, and the start of a copy on a busy machine. */
+    private static final int LONG_SESSION_MS = 300_000;
 
     @TempDir
     private Path directory;
 
     @Test
     void aCopiedConfigurationEvictsNeitherARunningNorAPausedBrokerButAKilledOneIsReplacedAtOnce() throws Exception {
-        try (ItCluster cluster = ItCluster.start(2, LONG_SESSIONS)) {
+        try (ItCluster cluster = ItCluster.startWithSessionsOf(LONG_SESSION_MS, 2, Map.of())) {
             List<Integer> brokers = cluster.controllerFirst();
             int original = brokers.getFirst();
             NumberedTopic topic = new NumberedTopic(cluster, brokers, FailureSequences.TWO_IN_SYNC);

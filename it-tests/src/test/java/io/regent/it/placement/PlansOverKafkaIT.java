@@ -86,7 +86,12 @@ class PlansOverKafkaIT {
         cluster.awaitServing(1, 2, 3, 4);
         for (int id : List.of(ControllerNode.ID, ControllerNode.ID + 1)) {
             CONTROLLERS.put(
-                    id, ControllerNode.withId(id, cluster, Files.createDirectory(directory.resolve("node-" + id))));
+                    id,
+                    ControllerNode.withId(
+                            id,
+                            cluster,
+                            Files.createDirectory(directory.resolve("node-" + id)),
+                            ItCluster.SHORT_SESSION));
         }
         admin = cluster.admin();
     }

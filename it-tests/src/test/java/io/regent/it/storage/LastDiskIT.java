@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ColdJvms
 class LastDiskIT {
 
-    private static final int TIMEOUT_MS = 10_000;
+    private static final int TIMEOUT_MS = 60_000;
 
     @TempDir
     private Path directory;

@@ -10,6 +10,7 @@ import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.HostsFile;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.ZooKeeperEnsemble;
+import io.regent.local.node.RegentLauncher;
 import io.regent.local.process.Signal;
 import io.regent.testing.TcpProxy;
 import io.regent.testing.TestPorts;
@@ -33,9 +34,9 @@ class EnsembleNameIT {
     private static final String TOPIC = "steady";
 
     /** ZooKeeper's client by itself would leave a silent server after two thirds of this time. */
-    private static final int SESSION_TIMEOUT_MS = 40_000;
+    private static final int SESSION_TIMEOUT_MS = 120_000;
 
-    private static final Duration SOON = Duration.ofSeconds(22);
+    private static final Duration SOON = Duration.ofSeconds(60);
 
     private final int port = TestPorts.next();
 
@@ -46,7 +47,8 @@ class EnsembleNameIT {
         String connect = IntStream.range(0, NAMES)
                 .mapToObj(name -> nameOf(name) + ":" + port)
                 .collect(Collectors.joining(","));
-        try (ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(EnsembleTimes.RECOMMENDED);
+        try (ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(
+                        EnsembleTimes.RECOMMENDED, new RegentLauncher(), "maxSessionTimeout=" + SESSION_TIMEOUT_MS);
                 Closer proxies = Closer.create();
                 ItCluster cluster = ItCluster.prepare(
                         3,

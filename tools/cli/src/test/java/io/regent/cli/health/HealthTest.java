@@ -269,18 +269,30 @@ class HealthTest {
         try (CommandCluster cluster = new CommandCluster(directory, 1)) {
             Clients regent = Clients.of(cluster);
             cluster.createTopic("orders", Map.of(), List.of(List.of(1)));
-            cluster.stopZooKeeper();
             var request = new InitProducerIdRequest.Builder(
                     new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(1));
             try (Contact broker = Contact.open(regent.bootstrap(), ClientSettings.NONE, CommandCluster.TIMEOUT)) {
-                for (int id = 0; id < 1_000; id++) {
+                // The broker reserves its first block in the background.
+                long first = await().atMost(CommandCluster.TIMEOUT)
+                        .until(
+                                () -> broker.probe()
+                                        .send(request, InitProducerIdResponse.class)
+                                        .data()
+                                        .producerId(),
+                                id -> id >= 0);
+                cluster.stopZooKeeper();
+                for (long id = first + 1; id < 1_000; id++) {
                     var response = broker.probe().send(request, InitProducerIdResponse.class);
                     assertThat(response.data().producerId()).isEqualTo(id);
                 }
             }
 
-            assertThat(regent.produce("a\n", "orders --timeout 3s").exitsWith(1).err())
-                    .contains("no producer id within", "broker 1 cannot reach ZooKeeper");
+            // On a busy machine, the time may end before the command has asked for an id.
+            await().atMost(CommandCluster.TIMEOUT)
+                    .untilAsserted(() -> assertThat(regent.produce("a\n", "orders --timeout 3s")
+                                    .exitsWith(1)
+                                    .err())
+                            .contains("no producer id within", "broker 1 cannot reach ZooKeeper"));
         }
     }
 

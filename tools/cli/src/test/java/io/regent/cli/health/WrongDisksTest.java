@@ -89,6 +89,8 @@ class WrongDisksTest {
         cluster.start(2);
         awaitMissing("3 partitions", "controller 1");
         cluster.stop(1);
+        await().atMost(CommandCluster.TIMEOUT)
+                .until(() -> cluster.operated().read().controllerId().orElse(-1) == 2);
         cluster.start(1);
         awaitMissing("3 partitions", "controller 2");
 

@@ -71,6 +71,8 @@ class AbandonTest {
                 .contains("single:0", "Too few brokers", "regent group reset");
         assertThat(cluster.run("brokers").out()).contains("down, abandoned");
         produce("single", "new");
+        await().atMost(CommandCluster.TIMEOUT)
+                .until(() -> cluster.operated().image().topic("doomed").isEmpty());
         cluster.createTopic("doomed", ONE_IN_SYNC, List.of(List.of(1)));
         awaitOutput("health", "start a new broker, or an empty one with the id 3");
         awaitOutput("replicas status", "none of its replicas can be created elsewhere");

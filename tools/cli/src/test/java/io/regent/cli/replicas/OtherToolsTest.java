@@ -75,7 +75,9 @@ class OtherToolsTest {
             PromisedJson.check("replicas cancel, by name", cluster.run("replicas cancel relaxed:1 needy --json"));
             await().atMost(CommandCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(moving(cluster)).containsExactly("needy-0", "relaxed-0"));
-            assertThat(cluster.operated().image().requestedReassignments()).isEmpty();
+            await().atMost(CommandCluster.TIMEOUT)
+                    .untilAsserted(() -> assertThat(cluster.operated().image().requestedReassignments())
+                            .isEmpty());
             cluster.run("replicas cancel relaxed needy --force").exitsWith(0);
             await().atMost(CommandCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(moving(cluster)).isEmpty());

@@ -10,8 +10,9 @@ package io.regent.metadata;
 public record PartitionId(String topic, int partition) implements Comparable<PartitionId> {
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // The partitions of a topic mostly share one string.
     public int compareTo(PartitionId other) {
-        int byTopic = topic.compareTo(other.topic);
+        int byTopic = topic == other.topic ? 0 : topic.compareTo(other.topic);
         return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
     }
 

@@ -1,5 +1,7 @@
 package io.regent.broker.api.topic;
 
+import java.util.LinkedHashMap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.broker.api.controller.ControllerTypes;
 import io.regent.broker.api.controller.LocalController;
@@ -83,8 +85,7 @@ public record ElectLeadersHandler(
                 .thenCompose(reply -> metadata.await(
                                 now -> allKnown(reply, election.type(), now), remainingMs(election, sinceNanos))
                         .thenApply(now -> response(
-                                reply.partitions().keySet(),
-                                id -> result(id, reply.partitions().get(id), election.type(), now),
+                                Maps.transformEntries(reply.partitions(), (id, outcome) -> result(id, outcome, election.type(), now)),
                                 body.version())));
         var _ = local.whenComplete((response, failure) -> {
             // A request is forwarded once for each term that ends, and only within its timeout.
@@ -134,11 +135,11 @@ public record ElectLeadersHandler(
     /** Puts the error on each partition, because version 0 of the response has no top-level error field. */
     private static ElectLeadersResponse refused(Set<PartitionId> partitions, Errors error, short version) {
         return response(
-                partitions,
+                Maps.asMap(partitions,
                 id -> new PartitionResult()
                         .setPartitionId(id.partition())
                         .setErrorCode(error.code())
-                        .setErrorMessage(null),
+                        .setErrorMessage(null)),
                 version);
     }
 
@@ -176,13 +177,11 @@ public record ElectLeadersHandler(
                 : partition.filter(PartitionMetadata::hasLeader).isPresent();
     }
 
-    private static ElectLeadersResponse response(
-            Set<PartitionId> partitions, Function<PartitionId, PartitionResult> resultOf, short version) {
-        Map<String, ReplicaElectionResult> byTopic = new TreeMap<>();
-        partitions.forEach(
-                id -> byTopic.computeIfAbsent(id.topic(), topic -> new ReplicaElectionResult().setTopic(topic))
+    private static ElectLeadersResponse response(Map<PartitionId, PartitionResult> results, short version) {
+        Map<String, ReplicaElectionResult> byTopic = new LinkedHashMap<>();
+        results.forEach((id, result) -> byTopic.computeIfAbsent(id.topic(), topic -> new ReplicaElectionResult().setTopic(topic))
                         .partitionResult()
-                        .add(resultOf.apply(id)));
+                        .add(result));
         return new ElectLeadersResponse(0, Errors.NONE.code(), new ArrayList<>(byTopic.values()), version);
     }
 

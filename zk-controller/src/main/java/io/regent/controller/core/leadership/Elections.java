@@ -55,8 +55,9 @@ public record Elections(ControllerSettings settings, Term term) {
                         named -> named.forEach(elect),
                         () -> PartitionSet.ofAll(now).forEach(elect));
         if (isPreferred) {
-            List<PartitionId> moving = results.keySet().stream()
-                    .filter(partition -> results.get(partition).isOk())
+            List<PartitionId> moving = results.entrySet().stream()
+                    .filter(result -> result.getValue().isOk())
+                    .map(Map.Entry::getKey)
                     .toList();
             Handovers.begin(builder, settings, new Handover.ElectionRequest(request), moving);
         }

@@ -55,7 +55,8 @@ class DrillIT {
         // A slow machine meets this limit, but a failover that waits for the session does not.
         String report = PeerProcess.regent(
                 "drill",
-                "--expect=" + LONG_SESSION_MS * 3 / 4,
+                "--expect=" + LONG_SESSION_MS * 2 / 3,
+                LONG_RECOVERY,
                 sessionTimeout(LONG_SESSION_MS),
                 "--kills",
                 "3",

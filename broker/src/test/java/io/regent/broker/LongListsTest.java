@@ -247,6 +247,17 @@ class LongListsTest {
         expectResponse(list(list), topics, keys, 200_000);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "AlterPartitionReassignments topics.partitions.replicas",
+                "CreateTopics topics.assignments.broker_ids",
+                "CreatePartitions topics.assignments.broker_ids"
+            })
+    void aPartitionWithAMillionReplicasDoesNotHoldUpTheController(String name) throws IOException {
+        expectResponse(list(name), Topics.KNOWN, Keys.DISTINCT, LIMIT);
+    }
+
     /** The error message quotes the list, and a string of the protocol has at most 32,767 bytes. */
     @ParameterizedTest
     @ValueSource(strings = {"CreateTopics topics.assignments.broker_ids", "AlterConfigs resources.configs"})
@@ -287,12 +298,15 @@ class LongListsTest {
                 .contains("Topic small is a source of more than 16 subtopologies.");
     }
 
-    @Test
-    void moreConfigsThanTheHeapHoldsAreRefusedBeforeTheyAreParsed() throws IOException {
-        RequestList list = list("DescribeConfigs resources.configuration_keys");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"DescribeConfigs resources.configuration_keys", "CreatePartitions topics.assignments.broker_ids"
+            })
+    void moreDetailsThanTheHeapHoldsAreRefusedBeforeTheyAreParsed(String name) throws IOException {
+        RequestList list = list(name);
         Map<String, Object> values = prepare(list);
-        ByteBuffer most = list.body(values, RequestSanityCheck.MAX_CONFIGS, Keys.EQUAL);
-        ByteBuffer tooMany = list.body(values, RequestSanityCheck.MAX_CONFIGS + 1, Keys.EQUAL);
+        ByteBuffer most = list.body(values, RequestSanityCheck.MAX_DETAILS, Keys.EQUAL);
+        ByteBuffer tooMany = list.body(values, RequestSanityCheck.MAX_DETAILS + 1, Keys.EQUAL);
 
         assertThat(RequestSanityCheck.checkBody(header(list), false, most, 1 << 30))
                 .isPositive();
@@ -420,8 +434,7 @@ class LongListsTest {
         ByteBuffer sample = list.body(values, length, isGrid ? keys : Keys.DISTINCT);
         int counted = RequestSanityCheck.checkBody(header(list), false, sample, HEAP_BYTES);
         long bytes = list.body(values, length, keys).remaining();
-        boolean hasBrokerIds = list.path().endsWith("broker_ids") || list.path().endsWith("replicas");
-        long most = hasBrokerIds ? Long.MAX_VALUE : Math.max(LIMIT, RequestSanityCheck.MAX_CONFIGS);
+        long most = Math.max(LIMIT, RequestSanityCheck.MAX_DETAILS);
         return (int) Longs.min((long) entries * length / (counted + 1), MAX_BODY_BYTES * length / bytes, most);
     }
 

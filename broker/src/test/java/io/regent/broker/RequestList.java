@@ -135,7 +135,7 @@ record RequestList(short apiKey, short version, String path) {
             Object usual = values.get(name);
             String kind = nameOf(type);
             if (isKeyed) {
-                return (key, out) -> write(type, kind, key == 0 ? usual : other(kind, key), out);
+                return (key, out) -> write(type, kind, key == 0 ? usual : other(kind, key, usual), out);
             }
             ByteArrayDataOutput once = ByteStreams.newDataOutput();
             write(type, kind, usual, once);
@@ -196,7 +196,7 @@ record RequestList(short apiKey, short version, String path) {
             return path.startsWith(at + ".") ? 1 : (Integer) values.getOrDefault("#" + name, 1);
         }
 
-        private Object other(String kind, int key) {
+        private Object other(String kind, int key, Object usual) {
             long scrambled = key * 0x9E3779B97F4A7C15L;
             return switch (kind) {
                 case "STRING" ->
@@ -210,7 +210,7 @@ record RequestList(short apiKey, short version, String path) {
                         default -> Long.toString(scrambled >>> 24, Character.MAX_RADIX);
                     };
                 case "UUID" -> new Uuid(keys == Keys.COLLIDING ? key : scrambled, key);
-                default -> key;
+                default -> key + (usual instanceof Number first ? first.intValue() : 0);
             };
         }
 

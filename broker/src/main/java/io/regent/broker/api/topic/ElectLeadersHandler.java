@@ -1,6 +1,5 @@
 package io.regent.broker.api.topic;
 
-import java.util.LinkedHashMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.regent.broker.api.controller.ControllerTypes;
@@ -18,11 +17,11 @@ import io.regent.controller.core.event.Outcome;
 import io.regent.metadata.PartitionId;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -85,7 +84,8 @@ public record ElectLeadersHandler(
                 .thenCompose(reply -> metadata.await(
                                 now -> allKnown(reply, election.type(), now), remainingMs(election, sinceNanos))
                         .thenApply(now -> response(
-                                Maps.transformEntries(reply.partitions(), (id, outcome) -> result(id, outcome, election.type(), now)),
+                                Maps.transformEntries(
+                                        reply.partitions(), (id, outcome) -> result(id, outcome, election.type(), now)),
                                 body.version())));
         var _ = local.whenComplete((response, failure) -> {
             // A request is forwarded once for each term that ends, and only within its timeout.
@@ -135,11 +135,12 @@ public record ElectLeadersHandler(
     /** Puts the error on each partition, because version 0 of the response has no top-level error field. */
     private static ElectLeadersResponse refused(Set<PartitionId> partitions, Errors error, short version) {
         return response(
-                Maps.asMap(partitions,
-                id -> new PartitionResult()
-                        .setPartitionId(id.partition())
-                        .setErrorCode(error.code())
-                        .setErrorMessage(null)),
+                Maps.asMap(
+                        partitions,
+                        id -> new PartitionResult()
+                                .setPartitionId(id.partition())
+                                .setErrorCode(error.code())
+                                .setErrorMessage(null)),
                 version);
     }
 
@@ -179,9 +180,10 @@ public record ElectLeadersHandler(
 
     private static ElectLeadersResponse response(Map<PartitionId, PartitionResult> results, short version) {
         Map<String, ReplicaElectionResult> byTopic = new LinkedHashMap<>();
-        results.forEach((id, result) -> byTopic.computeIfAbsent(id.topic(), topic -> new ReplicaElectionResult().setTopic(topic))
-                        .partitionResult()
-                        .add(result));
+        results.forEach((id, result) -> byTopic.computeIfAbsent(
+                        id.topic(), topic -> new ReplicaElectionResult().setTopic(topic))
+                .partitionResult()
+                .add(result));
         return new ElectLeadersResponse(0, Errors.NONE.code(), new ArrayList<>(byTopic.values()), version);
     }
 

@@ -66,29 +66,18 @@ public final class RequestSanityCheck {
     /** Entries are counted in fractions, so that cheap list elements can weigh less than a whole entry. */
     private static final int PARTS_PER_ENTRY = 16;
 
-    private static final int PARTS_PER_CONFIG = 4;
-
     /**
      * The weight of an element of these lists, in parts. Such an element adds nothing to the response, and a broker id
      * is not even an object.
      */
-    private static final Map<String, Integer> PARTS_OF_DETAILS = Map.of(
-            "replicas",
-            1,
-            "broker_ids",
-            1,
-            "configs",
-            PARTS_PER_CONFIG,
-            "configuration_keys",
-            PARTS_PER_CONFIG,
-            "ops",
-            PARTS_PER_CONFIG);
+    private static final Map<String, Integer> PARTS_OF_DETAILS =
+            Map.of("replicas", 1, "broker_ids", 1, "configs", 4, "configuration_keys", 4, "ops", 4);
 
     /**
-     * The most configs of one request, unless the heap allows more entries: six for each topic of a large cluster. Four
-     * times the limit on entries would fill the heap with their names and values.
+     * The most configs and replica ids of one request, unless the heap allows more entries: six for each topic or
+     * partition of a large cluster. By their weights alone, enough of them could come to fill the heap.
      */
-    public static final int MAX_CONFIGS = 1_250_000;
+    public static final int MAX_DETAILS = 1_250_000;
 
     /** Shorter bodies are checked only if they have named lists, because they are cheap to parse otherwise. */
     private static final int CHECKED_FROM_BYTES = 4096;
@@ -102,7 +91,7 @@ public final class RequestSanityCheck {
     private final long maxEntries;
     private final CollidingNames names = new CollidingNames();
     private long parts;
-    private long configs;
+    private long details;
 
     private RequestSanityCheck(ApiKeys key, ByteBuffer in, long maxEntries) {
         this.in = in;
@@ -284,8 +273,8 @@ public final class RequestSanityCheck {
 
     private void count(int elements, int partsEach) {
         parts += (long) elements * partsEach;
-        configs += partsEach == PARTS_PER_CONFIG ? elements : 0;
-        if (parts > maxEntries * PARTS_PER_ENTRY || configs > Math.max(MAX_CONFIGS, maxEntries)) {
+        details += partsEach < PARTS_PER_ENTRY ? elements : 0;
+        if (parts > maxEntries * PARTS_PER_ENTRY || details > Math.max(MAX_DETAILS, maxEntries)) {
             throw new InvalidRequestException("its lists have more than " + maxEntries + " entries");
         }
     }

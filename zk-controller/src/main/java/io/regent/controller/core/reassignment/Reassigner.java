@@ -55,12 +55,14 @@ public final class Reassigner {
         Assignment current = now.assignment(partition);
         Outcome outcome =
                 target.map(replicas -> checkTarget(now, partition, replicas)).orElseGet(() -> checkCancel(partition));
+        if (!outcome.isOk()) {
+            // A refused target may have any length, and the next steps take quadratic time in it.
+            return outcome;
+        }
         Replicas former = formerOrder(partition, current);
         Assignment next = current.reassignTo(target.orElse(former));
-        if (outcome.isOk()) {
-            decider.removeCrashed(partition);
-            outcome = checkPartition(partition, next);
-        }
+        decider.removeCrashed(partition);
+        outcome = checkPartition(partition, next);
         if (!outcome.isOk() || next.equals(current)) {
             return outcome;
         }
@@ -171,7 +173,7 @@ public final class Reassigner {
         if (fault.isPresent()) {
             return invalid(fault.get());
         }
-        Replicas dead = current.reassignTo(target).adding().filter(id -> !now.isLive(id));
+        Replicas dead = target.without(current.origin()).filter(id -> !now.isLive(id));
         return dead.isEmpty()
                 ? Outcome.OK
                 : invalid("Replica assignment has brokers that are not alive. Replica list: " + target + ", not alive: "

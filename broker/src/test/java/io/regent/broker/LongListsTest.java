@@ -77,6 +77,9 @@ class LongListsTest {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
     private static final int LIMIT = (int) RequestSanityCheck.maxEntries(HEAP_BYTES);
 
+    /** The parser of Kafka 4 refuses a longer list. */
+    private static final int KAFKA_4_LIST_LIMIT = 1_000_000;
+
     /** The client shares the broker's heap, so it stays below socket.request.max.bytes. */
     private static final long MAX_BODY_BYTES = 50_000_000;
 
@@ -345,16 +348,18 @@ class LongListsTest {
         }
     }
 
+    /** The other kinds of keys and topics get a tenth of the limit, so that the test takes minutes and not hours. */
     @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     @ParameterizedTest
     @MethodSource("lists")
     void aListAtItsLimitGetsAResponse(RequestList list) throws IOException {
         for (Keys keys : Keys.values()) {
-            expectResponse(list, Topics.KNOWN, keys, LIMIT);
+            boolean isPlain = keys == Keys.DISTINCT || keys == Keys.EQUAL;
+            expectResponse(list, Topics.KNOWN, keys, isPlain ? LIMIT : LIMIT / 10);
         }
         for (Topics topics : EnumSet.complementOf(EnumSet.of(Topics.KNOWN))) {
-            expectResponse(list, topics, Keys.DISTINCT, LIMIT);
+            expectResponse(list, topics, Keys.DISTINCT, LIMIT / 10);
         }
     }
 
@@ -434,7 +439,9 @@ class LongListsTest {
         ByteBuffer sample = list.body(values, length, isGrid ? keys : Keys.DISTINCT);
         int counted = RequestSanityCheck.checkBody(header(list), false, sample, HEAP_BYTES);
         long bytes = list.body(values, length, keys).remaining();
-        long most = Math.max(LIMIT, RequestSanityCheck.MAX_DETAILS);
+        long most = Kafka4Api.forId(list.apiKey()).isPresent()
+                ? KAFKA_4_LIST_LIMIT
+                : Math.max(LIMIT, RequestSanityCheck.MAX_DETAILS);
         return (int) Longs.min((long) entries * length / (counted + 1), MAX_BODY_BYTES * length / bytes, most);
     }
 

@@ -1,6 +1,7 @@
 package io.regent.broker.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.regent.broker.api.controller.LocalController;
 import io.regent.broker.api.routing.ApiRouter;
@@ -15,7 +16,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.Metadata;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.ClusterResourceListeners;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataBroker;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.apache.kafka.common.network.ClientInformation;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.UpdateMetadataRequest;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.LogContext;
 import org.junit.jupiter.api.Test;
 
 class UnannouncedTopicsTest {
@@ -168,7 +172,7 @@ class UnannouncedTopicsTest {
     void anIdIsCalledUnknownOnlyWhenAllTopicsAreAnnounced() throws Exception {
         UnannouncedTopics impatient = new UnannouncedTopics(cache, List.of("orders"), nowNanos::get, 20);
         announce(List.of());
-        assertThat(requestById(impatient, IDS.get("orders"))
+        assertThat(requestById(impatient, IDS.get("orders"), null)
                         .get(10, TimeUnit.SECONDS)
                         .data()
                         .topics())
@@ -176,29 +180,37 @@ class UnannouncedTopicsTest {
 
         announce(List.of(leads("orders", 1)));
 
-        assertThat(requestById(impatient, Uuid.randomUuid())
+        assertThat(requestById(impatient, Uuid.randomUuid(), null)
                         .get(10, TimeUnit.SECONDS)
                         .errorCounts())
                 .containsOnlyKeys(Errors.UNKNOWN_TOPIC_ID);
     }
 
     @Test
-    void aJavaConsumerCanReadTheErrorForADeletedTopic() throws Exception {
+    void aJavaConsumerNeitherFailsOnAnUnknownIdNorLearnsAFalseNameForIt() throws Exception {
         UnannouncedTopics none = new UnannouncedTopics(cache, List.of(), nowNanos::get, 20);
         announce(List.of(leads("orders", 1)));
 
+        MetadataResponse response = requestById(none, Uuid.randomUuid()).get(10, TimeUnit.SECONDS);
+
         // The consumer's network thread calls this method, which throws if a topic has no name.
-        assertThat(requestById(none, Uuid.randomUuid())
-                        .get(10, TimeUnit.SECONDS)
-                        .errors())
-                .containsExactly(Map.entry("", Errors.UNKNOWN_TOPIC_ID));
+        assertThatCode(response::errors).doesNotThrowAnyException();
+        try (Metadata client = new Metadata(0, 0, Long.MAX_VALUE, new LogContext(), new ClusterResourceListeners())) {
+            client.updateWithCurrentRequestVersion(response, false, 0);
+            assertThat(client.topicNames()).isEmpty();
+        }
     }
 
     /** Sends Metadata as a Java consumer does that has subscribed to a regular expression. */
     private CompletableFuture<MetadataResponse> requestById(UnannouncedTopics unannounced, Uuid id) {
+        return requestById(unannounced, id, "");
+    }
+
+    private CompletableFuture<MetadataResponse> requestById(UnannouncedTopics unannounced, Uuid id, String name) {
         ApiRouter.Builder router = ApiRouter.builder();
         new MetadataHandler("cluster", cache, unannounced, new Standby(), false, null).register(router);
         MetadataRequest body = new MetadataRequest.Builder(List.of(id)).build();
+        body.data().topics().getFirst().setName(name);
         RequestContext context = new RequestContext(
                 new RequestHeader(ApiKeys.METADATA, body.version(), "consumer", 1),
                 "connection",

@@ -190,7 +190,7 @@ class GroupProtocolClientsIT {
 
     @Test
     @Order(2)
-    void aRegularExpressionFollowsATopicThatIsCreatedGrowsAndIsDeleted() throws Exception {
+    void aRegularExpressionFollowsTopicsThatAreCreatedGrowAndAreDeleted() throws Exception {
         try (Admin admin = cluster.admin()) {
             cluster.create(new NewTopic("evening", 1, (short) 3));
             java.awaitOwning("pattern", PARTITIONS + 1, "a");
@@ -201,6 +201,9 @@ class GroupProtocolClientsIT {
             admin.deleteTopics(List.of("evening")).all().get();
             java.awaitOwning("pattern", PARTITIONS, "a");
         }
+        // The client has asked for the deleted topic's id, and must still be able to update its metadata.
+        cluster.create(new NewTopic("everest", 1, (short) 3));
+        java.awaitOwning("pattern", PARTITIONS + 1, "a");
         // The coordinator resolves the expression again some seconds later, which would look like a rebalance to the
         // next tests.
         java.stop("pattern", "a");

@@ -168,14 +168,9 @@ public final class MetadataHandler {
                 }
             }
         }
-        if (!knowsAllTopics) {
-            // The topic may exist, and a consumer asks again for an id that is left out.
-            topics.removeIf(MetadataHandler::hasUnknownId);
-        } else if (!body.isAllTopics() && body.data().topics().stream().anyMatch(topic -> "".equals(topic.name()))) {
-            // Java's consumer sends empty names beside its ids. If it gets a null name, it throws on its network
-            // thread,
-            // loses other responses, and never updates its metadata again.
-            topics.stream().filter(MetadataHandler::hasUnknownId).forEach(topic -> topic.setName(""));
+        if (!knowsAllTopics || hasEmptyNames(body)) {
+            // A consumer asks again for an id that is left out.
+            topics.removeIf(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_ID.code());
         }
         return missingTopics(request, body, missing).thenApply(errors -> {
             errors.forEach((topic, error) -> topics.add(erroneous(error, topic, Uuid.ZERO_UUID)));
@@ -183,8 +178,12 @@ public final class MetadataHandler {
         });
     }
 
-    private static boolean hasUnknownId(MetadataResponseTopic topic) {
-        return topic.errorCode() == Errors.UNKNOWN_TOPIC_ID.code();
+    /**
+     * Java's clients send empty names beside their ids, and their consumer cannot handle UNKNOWN_TOPIC_ID. After an
+     * entry with a null name it never updates its metadata again, and it takes any other name for the topic's.
+     */
+    private static boolean hasEmptyNames(MetadataRequest body) {
+        return !body.isAllTopics() && body.data().topics().stream().anyMatch(topic -> "".equals(topic.name()));
     }
 
     /** Each topic once. A name is ignored if the entry also has an id. */
@@ -273,9 +272,8 @@ public final class MetadataHandler {
         if (body.data().includeTopicAuthorizedOperations()) {
             Access access = request.access();
             topics.stream()
-                    .filter(topic -> topic.name() != null
-                            && !hasUnknownId(topic)
-                            && topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                    .filter(topic ->
+                            topic.name() != null && topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code())
                     .forEach(topic ->
                             topic.setTopicAuthorizedOperations(access.operationsOn(ResourceType.TOPIC, topic.name())));
         }

@@ -34,10 +34,12 @@ class DrillIT {
 
     /**
      * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap
-     * take this one. The repeated kills of controllers and the power cuts keep the default, so that many requests are
-     * under way.
+     * take this one. The power cuts keep the default, so that many requests are under way.
      */
     private static final String LOW_RATE = "--rate=96";
+
+    /** Beside an application, the default rate would leave a slow machine no time to restart a broker. */
+    private static final String HALF_RATE = "--rate=300";
 
     /** How soon writes continue depends on the machine. */
     private static final String LONG_OUTAGE = "--expect=2m";
@@ -57,6 +59,7 @@ class DrillIT {
                 "drill",
                 "--expect=" + LONG_SESSION_MS * 2 / 3,
                 LONG_RECOVERY,
+                HALF_RATE,
                 sessionTimeout(LONG_SESSION_MS),
                 "--kills",
                 "3",

@@ -318,6 +318,18 @@ class LongListsTest {
     }
 
     @Test
+    void aLeaveOfMoreMembersThanAnyGroupHasIsRefusedBeforeItIsParsed() throws IOException {
+        RequestList list = list("LeaveGroup members");
+        Map<String, Object> values = prepare(list);
+        ByteBuffer most = list.body(values, 100_000, Keys.EQUAL);
+        ByteBuffer tooMany = list.body(values, 100_001, Keys.EQUAL);
+
+        assertThat(RequestSanityCheck.checkBody(header(list), false, most, 1 << 30)).isPositive();
+        assertThatThrownBy(() -> RequestSanityCheck.checkBody(header(list), false, tooMany, 1 << 30))
+                .hasMessageContaining("its lists have more than 100000 entries");
+    }
+
+    @Test
     void aCreationOfMorePartitionsThanTheHeapHoldsIsRefusedAtOnce() throws IOException {
         assertThat(validateTopics(1_000, 40_000)).containsExactly(Errors.POLICY_VIOLATION);
     }
@@ -432,7 +444,8 @@ class LongListsTest {
     private static int lengthFor(RequestList list, Map<String, Object> values, Keys keys, int entries) {
         boolean isGrid =
                 keys == Keys.NUMBERED && !list.body(values, 1, keys).equals(list.body(values, 1, Keys.DISTINCT));
-        if (entries < LIMIT) {
+        long limit = RequestSanityCheck.maxEntries(header(list).apiKey(), HEAP_BYTES);
+        if (entries < limit) {
             return isGrid ? entries / RequestList.NUMBERED_PARTITIONS : entries;
         }
         int length = isGrid ? 100 : 5_000;
@@ -442,7 +455,7 @@ class LongListsTest {
         long most = Kafka4Api.forId(list.apiKey()).isPresent()
                 ? KAFKA_4_LIST_LIMIT
                 : Math.max(LIMIT, RequestSanityCheck.MAX_DETAILS);
-        return (int) Longs.min((long) entries * length / (counted + 1), MAX_BODY_BYTES * length / bytes, most);
+        return (int) Longs.min(limit * length / (counted + 1), MAX_BODY_BYTES * length / bytes, most);
     }
 
     private static RequestHeader header(RequestList list) {

@@ -1,5 +1,6 @@
 package io.regent.broker.network.decode;
 
+import java.util.Set;
 import io.regent.broker.group.convert.Kafka4Schemas;
 import io.regent.broker.protocol.Kafka4Api;
 import java.nio.ByteBuffer;
@@ -60,6 +61,11 @@ public final class RequestSanityCheck {
      */
     private static final int BYTES_PER_PRODUCE_ENTRY = 32;
 
+    /** These requests are copied several times on their way to the coordinator, and list at most a group's members. */
+    private static final Set<ApiKeys> OF_MEMBERS = Set.of(ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP, ApiKeys.LEAVE_GROUP);
+
+    private static final int MAX_MEMBERS = 100_000;
+
     /** The requests of a login have no lists, so this bounds the bytes of their tagged fields. */
     private static final int MAX_LOGIN_ENTRIES = 256;
 
@@ -104,6 +110,11 @@ public final class RequestSanityCheck {
     public static long maxEntries(long heapBytes) {
         return Math.max(
                 Math.min(CLUSTER_ENTRIES, heapBytes / HEAP_BYTES_PER_ENTRY), heapBytes / HEAP_BYTES_PER_FURTHER_ENTRY);
+    }
+
+    /** The same for one type of request. */
+    public static long maxEntries(ApiKeys key, long heapBytes) {
+        return OF_MEMBERS.contains(key) ? Math.min(MAX_MEMBERS, maxEntries(heapBytes)) : maxEntries(heapBytes);
     }
 
     /** @throws InvalidRequestException when the frame's header is one that no client sends to a broker */
@@ -157,7 +168,7 @@ public final class RequestSanityCheck {
         boolean harmless = NamedLists.of(key).isEmpty()
                 ? body.remaining() < CHECKED_FROM_BYTES || (key.clusterAction && ofBroker)
                 : body.remaining() < NamedLists.MAX_REPEATS;
-        return harmless ? 0 : countEntries(header, body, maxEntries(heapBytes));
+        return harmless ? 0 : countEntries(header, body, maxEntries(key, heapBytes));
     }
 
     /**

@@ -324,7 +324,8 @@ class LongListsTest {
         ByteBuffer most = list.body(values, 100_000, Keys.EQUAL);
         ByteBuffer tooMany = list.body(values, 100_001, Keys.EQUAL);
 
-        assertThat(RequestSanityCheck.checkBody(header(list), false, most, 1 << 30)).isPositive();
+        assertThat(RequestSanityCheck.checkBody(header(list), false, most, 1 << 30))
+                .isPositive();
         assertThatThrownBy(() -> RequestSanityCheck.checkBody(header(list), false, tooMany, 1 << 30))
                 .hasMessageContaining("its lists have more than 100000 entries");
     }

@@ -1,12 +1,12 @@
 package io.regent.broker.network.decode;
 
-import java.util.Set;
 import io.regent.broker.group.convert.Kafka4Schemas;
 import io.regent.broker.protocol.Kafka4Api;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ApiMessageType;

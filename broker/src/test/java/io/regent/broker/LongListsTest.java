@@ -317,17 +317,18 @@ class LongListsTest {
                 .hasMessageContaining("its lists have more than");
     }
 
-    @Test
-    void aLeaveOfMoreMembersThanAnyGroupHasIsRefusedBeforeItIsParsed() throws IOException {
-        RequestList list = list("LeaveGroup members");
+    @ParameterizedTest
+    @ValueSource(strings = {"LeaveGroup members", "StreamsGroupDescribe group_ids"})
+    void moreGroupsOrMembersThanTheHeapHoldsAreRefusedBeforeTheyAreParsed(String name) throws IOException {
+        RequestList list = list(name);
         Map<String, Object> values = prepare(list);
-        ByteBuffer most = list.body(values, 100_000, Keys.EQUAL);
-        ByteBuffer tooMany = list.body(values, 100_001, Keys.EQUAL);
+        ByteBuffer most = list.body(values, 200_000, Keys.EQUAL);
+        ByteBuffer tooMany = list.body(values, 200_001, Keys.EQUAL);
 
         assertThat(RequestSanityCheck.checkBody(header(list), false, most, 1 << 30))
                 .isPositive();
         assertThatThrownBy(() -> RequestSanityCheck.checkBody(header(list), false, tooMany, 1 << 30))
-                .hasMessageContaining("its lists have more than 100000 entries");
+                .hasMessageContaining("its lists have more than 200000 entries");
     }
 
     @Test

@@ -61,10 +61,16 @@ public final class RequestSanityCheck {
      */
     private static final int BYTES_PER_PRODUCE_ENTRY = 32;
 
-    /** These requests are copied several times on their way to the coordinator, and list at most a group's members. */
-    private static final Set<ApiKeys> OF_MEMBERS = Set.of(ApiKeys.JOIN_GROUP, ApiKeys.SYNC_GROUP, ApiKeys.LEAVE_GROUP);
+    /** These requests list groups or their members. Each entry takes about 1 KB on its way through the coordinator. */
+    private static final Set<ApiKeys> OF_GROUPS = Set.of(
+            ApiKeys.JOIN_GROUP,
+            ApiKeys.SYNC_GROUP,
+            ApiKeys.LEAVE_GROUP,
+            ApiKeys.DESCRIBE_GROUPS,
+            ApiKeys.CONSUMER_GROUP_DESCRIBE,
+            ApiKeys.DELETE_GROUPS);
 
-    private static final int MAX_MEMBERS = 100_000;
+    private static final int MAX_GROUP_ENTRIES = 200_000;
 
     /** The requests of a login have no lists, so this bounds the bytes of their tagged fields. */
     private static final int MAX_LOGIN_ENTRIES = 256;
@@ -114,7 +120,7 @@ public final class RequestSanityCheck {
 
     /** The same for one type of request. */
     public static long maxEntries(ApiKeys key, long heapBytes) {
-        return OF_MEMBERS.contains(key) ? Math.min(MAX_MEMBERS, maxEntries(heapBytes)) : maxEntries(heapBytes);
+        return OF_GROUPS.contains(key) ? Math.min(MAX_GROUP_ENTRIES, maxEntries(heapBytes)) : maxEntries(heapBytes);
     }
 
     /** @throws InvalidRequestException when the frame's header is one that no client sends to a broker */

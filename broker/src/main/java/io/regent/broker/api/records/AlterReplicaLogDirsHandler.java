@@ -9,6 +9,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterReplicaLogDirsRequest;
 import org.apache.kafka.common.requests.AlterReplicaLogDirsResponse;
 
@@ -23,20 +24,20 @@ public record AlterReplicaLogDirsHandler(LogDirMover mover) implements RequestHa
     @Override
     public void handle(Request request) {
         Map<String, AlterReplicaLogDirTopicResult> topics = new LinkedHashMap<>();
-        request.body(AlterReplicaLogDirsRequest.class)
-                .partitionDirs()
-                .forEach((partition, logDir) -> topics.computeIfAbsent(
+        mover.move(
+                request.body(AlterReplicaLogDirsRequest.class).partitionDirs(),
+                (partition, error) -> topics.computeIfAbsent(
                                 partition.topic(), name -> new AlterReplicaLogDirTopicResult().setTopicName(name))
                         .partitions()
-                        .add(move(partition, logDir)));
+                        .add(result(partition, error)));
         AlterReplicaLogDirsResponseData responseData = new AlterReplicaLogDirsResponseData();
         responseData.results().addAll(topics.values());
         request.reply(new AlterReplicaLogDirsResponse(responseData));
     }
 
-    private AlterReplicaLogDirPartitionResult move(TopicPartition partition, String logDir) {
+    private static AlterReplicaLogDirPartitionResult result(TopicPartition partition, Errors error) {
         return new AlterReplicaLogDirPartitionResult()
                 .setPartitionIndex(partition.partition())
-                .setErrorCode(mover.moveTo(partition, logDir).code());
+                .setErrorCode(error.code());
     }
 }

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -45,6 +46,9 @@ public final class LogDirMover implements AutoCloseable {
 
     /** Consecutive errors after which a copy stops, until it is requested again or the broker restarts. */
     private static final int MAX_FAILURES = 10;
+
+    /** The limit for one request. A line for each of a million partitions would delay the response by minutes. */
+    private static final int MAX_LOGGED_REFUSALS = 1_000;
 
     private static final long CLOSE_TIMEOUT_MS = 10_000;
 
@@ -84,34 +88,55 @@ public final class LogDirMover implements AutoCloseable {
     }
 
     /**
-     * Moves a partition's log to another directory of this broker, in the background. A log that is not here yet will
-     * be created there.
+     * Moves logs to other directories of this broker, in the background. A log that is not here yet will be created
+     * there.
      *
-     * @param logDir an absolute path, as in log.dirs
-     * @return the error of the partition
+     * @param logDirs an absolute path for each partition, as in log.dirs
+     * @param results gets the error of each partition
      */
-    public Errors moveTo(TopicPartition topicPartition, String logDir) {
-        try {
-            Optional<Partition> here = partitions.find(topicPartition);
-            if (here.isEmpty() || here.get().log().isEmpty()) {
-                moves.prefer(topicPartition, logDir);
-            }
-            Partition partition = partitions.require(topicPartition);
-            // Under its lock, so that a deletion finds the copy, or this finds the log deleted.
-            Optional<FutureLog> copy = partition.underRead(() -> {
-                if (partition.log().isEmpty()) {
-                    throw partition.notLeader();
+    public void move(Map<TopicPartition, String> logDirs, BiConsumer<TopicPartition, Errors> results) {
+        int refused = 0;
+        for (Map.Entry<TopicPartition, String> move : logDirs.entrySet()) {
+            try {
+                begin(move.getKey(), move.getValue());
+                results.accept(move.getKey(), Errors.NONE);
+            } catch (ApiException e) {
+                if (++refused <= MAX_LOGGED_REFUSALS) {
+                    logRefusal(move.getKey(), move.getValue(), e);
                 }
-                return moves.begin(topicPartition, logDir);
-            });
-            copy.ifPresent(this::start);
-            return Errors.NONE;
-        } catch (NotLeaderOrFollowerException e) {
+                results.accept(
+                        move.getKey(),
+                        e instanceof NotLeaderOrFollowerException
+                                ? Errors.REPLICA_NOT_AVAILABLE
+                                : Errors.forException(e));
+            }
+        }
+        if (refused > MAX_LOGGED_REFUSALS) {
+            LOG.warn("{} further moves of the same request have not begun", refused - MAX_LOGGED_REFUSALS);
+        }
+    }
+
+    private void begin(TopicPartition topicPartition, String logDir) {
+        Optional<Partition> here = partitions.find(topicPartition);
+        if (here.isEmpty() || here.get().log().isEmpty()) {
+            moves.prefer(topicPartition, logDir);
+        }
+        Partition partition = partitions.require(topicPartition);
+        // Under its lock, so that a deletion finds the copy, or this finds the log deleted.
+        Optional<FutureLog> copy = partition.underRead(() -> {
+            if (partition.log().isEmpty()) {
+                throw partition.notLeader();
+            }
+            return moves.begin(topicPartition, logDir);
+        });
+        copy.ifPresent(this::start);
+    }
+
+    private static void logRefusal(TopicPartition topicPartition, String logDir, ApiException cause) {
+        if (cause instanceof NotLeaderOrFollowerException) {
             LOG.info("{} will be created in {} when it is assigned to this broker", topicPartition, logDir);
-            return Errors.REPLICA_NOT_AVAILABLE;
-        } catch (ApiException e) {
-            LOG.warn("Cannot move {} to {}: {}", topicPartition, logDir, e.getMessage());
-            return Errors.forException(e);
+        } else {
+            LOG.warn("Cannot move {} to {}: {}", topicPartition, logDir, cause.getMessage());
         }
     }
 

@@ -189,7 +189,7 @@ class ChangeDuringWaitTest {
                 .hasSize(1);
         var waiting = fetch(broker, CONSUMER, FOREVER_MS, Wanted.at(2));
         Path target = home().equals(temp.resolve("a")) ? temp.resolve("b") : temp.resolve("a");
-        broker.replicas.logDirMover().moveTo(PARTITION, target.toString());
+        broker.replicas.logDirMover().move(Map.of(PARTITION, target.toString()), (_, _) -> {});
         await().until(() -> home().equals(target));
 
         append(broker, "c");

@@ -8,6 +8,8 @@ import static io.regent.broker.replica.control.TestRecords.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import io.regent.broker.CapturedLog;
 import io.regent.broker.log.LogFixture;
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.replica.Partition;
@@ -16,10 +18,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.UpdateMetadataRequestData.UpdateMetadataPartitionState;
 import org.apache.kafka.common.protocol.Errors;
@@ -29,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas move between the log directories of one broker (KIP-113). */
 class LogDirMoveTest {
@@ -78,7 +84,13 @@ class LogDirMoveTest {
     }
 
     private Errors moveTo(Path dir) {
-        return broker.replicas.logDirMover().moveTo(PARTITION, dir.toString());
+        return move(Map.of(PARTITION, dir.toString())).get(PARTITION);
+    }
+
+    private Map<TopicPartition, Errors> move(Map<TopicPartition, String> logDirs) {
+        Map<TopicPartition, Errors> results = new HashMap<>();
+        broker.replicas.logDirMover().move(logDirs, results::put);
+        return results;
     }
 
     private void awaitHome(Path dir) {
@@ -325,5 +337,19 @@ class LogDirMoveTest {
         assertThat(moveTo(Path.of("a"))).isEqualTo(Errors.LOG_DIR_NOT_FOUND);
         assertThat(moveTo(home())).isEqualTo(Errors.NONE);
         assertThat(broker.logs.moves().copies()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 3", "1000, 1000", "5000, 1001"})
+    void everyRefusedMoveGetsItsErrorButOnlyAThousandAreLogged(int partitions, int lines) {
+        Map<TopicPartition, String> logDirs = new HashMap<>();
+        for (int number = 0; number < partitions; number++) {
+            logDirs.put(new TopicPartition("unknown", number), temp.resolve("a").toString());
+        }
+
+        try (CapturedLog log = new CapturedLog(LogDirMover.class.getName(), Level.INFO)) {
+            assertThat(move(logDirs).values()).hasSize(partitions).containsOnly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            assertThat(log.lines().size()).isEqualTo(lines);
+        }
     }
 }

@@ -318,7 +318,13 @@ class LongListsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"LeaveGroup members", "StreamsGroupDescribe group_ids"})
+    @ValueSource(
+            strings = {
+                "LeaveGroup members",
+                "DescribeGroups groups",
+                "DeleteGroups groups_names",
+                "StreamsGroupDescribe group_ids"
+            })
     void moreGroupsOrMembersThanTheHeapHoldsAreRefusedBeforeTheyAreParsed(String name) throws IOException {
         RequestList list = list(name);
         Map<String, Object> values = prepare(list);

@@ -47,7 +47,7 @@ public final class LogDirMover implements AutoCloseable {
     /** Consecutive errors after which a copy stops, until it is requested again or the broker restarts. */
     private static final int MAX_FAILURES = 10;
 
-    /** The limit for one request. A line for each of a million partitions would delay the response by minutes. */
+    /** The most refused moves that one request logs. A million lines would delay the response by minutes. */
     private static final int MAX_LOGGED_REFUSALS = 1_000;
 
     private static final long CLOSE_TIMEOUT_MS = 10_000;
@@ -112,7 +112,7 @@ public final class LogDirMover implements AutoCloseable {
             }
         }
         if (refused > MAX_LOGGED_REFUSALS) {
-            LOG.warn("{} further moves of the same request have not begun", refused - MAX_LOGGED_REFUSALS);
+            LOG.info("{} further moves have not begun; the response has their errors", refused - MAX_LOGGED_REFUSALS);
         }
     }
 

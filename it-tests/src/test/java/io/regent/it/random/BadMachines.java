@@ -6,20 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Draws the faults of one machine that must cost no record: a wrong clock, a power cut, and a long absence. They strike
- * a healthy cluster, since only a single failure is promised to be harmless. They spare Kafka's broker, which loses
- * records to each of them.
+ * Draws the faults of machines that must cost no record: a wrong clock, a power cut, and a long absence. They strike a
+ * healthy cluster, since only then is each record on every replica. They spare Kafka's broker, which loses records to
+ * each of them.
  */
 final class BadMachines {
     /** More than the default retention of records and of offsets. */
     private static final Duration CLOCK_ERROR = Duration.ofDays(8);
 
+    /** Longer than a killed broker waits for other replicas, so that only the wait after a reboot keeps the records. */
+    private static final int LATE_START_MS = 35_000;
+
     private final Setup setup;
     private final Dice dice;
+    private final Dice blackoutDice;
 
     BadMachines(Setup setup) {
         this.setup = setup;
         this.dice = new Dice(setup.seed(), "machines");
+        this.blackoutDice = new Dice(setup.seed(), "blackouts");
     }
 
     /** A round with all three faults, with which even the shortest run begins. */
@@ -32,6 +37,30 @@ final class BadMachines {
         return dice.chance(25)
                 ? round(dice.some(List.of(CLOCK_ERROR.negated(), CLOCK_ERROR), 30), dice.chance(70), dice.chance(30))
                 : List.of();
+    }
+
+    /** Sometimes a round in which all machines lose power, and the only intact one may return last and late. */
+    List<Step> someBlackout() {
+        return !setup.withKafka() && blackoutDice.chance(20) ? blackout() : List.of();
+    }
+
+    private List<Step> blackout() {
+        int intact = blackoutDice.pick(Setup.BROKERS);
+        Dice damage = new Dice(blackoutDice.between(0, Integer.MAX_VALUE - 1), "damage");
+        List<Step> steps = new ArrayList<>();
+        steps.add(election(blackoutDice.pick(Setup.BROKERS)));
+        steps.add(new Step(
+                "Cut the power of all brokers, and damage all but broker " + intact,
+                0,
+                run -> run.cutAllPower(intact, damage)));
+        for (int broker : blackoutDice.shuffled(Setup.BROKERS)) {
+            if (broker == intact && blackoutDice.chance(50)) {
+                steps.add(new Step("Let broker " + broker + " be late", LATE_START_MS, _ -> {}));
+            }
+            steps.add(
+                    new Step("Start broker " + broker, 0, run -> run.processes().start(broker)));
+        }
+        return steps;
     }
 
     private List<Step> round(List<Duration> clockErrors, boolean losesPower, boolean staysAway) {

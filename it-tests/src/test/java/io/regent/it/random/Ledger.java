@@ -28,7 +28,7 @@ final class Ledger {
     private final Map<TopicPartition, Long> starts = new HashMap<>();
     private final Set<Payload> released = new HashSet<>();
 
-    /** Records that an offset was acknowledged with acks=all, or shown to a reader. */
+    /** Records that an offset was acknowledged, or shown to a reader. */
     synchronized void commit(TopicPartition partition, long offset, Payload payload, String witness) {
         Committed now = new Committed(payload, witness);
         Committed before = logOf(partition).putIfAbsent(offset, now);

@@ -18,9 +18,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
@@ -71,22 +68,11 @@ final class Probes {
     Errors write(Placement partition, int leader) {
         String value = Integer.toString(writes++);
         long nowMs = System.currentTimeMillis();
-        ProduceRequestData data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(WRITE_TIMEOUT_MS);
-        data.topicData()
-                .add(new TopicProduceData()
-                        .setName(partition.id().topic())
-                        .setPartitionData(List.of(new PartitionProduceData()
-                                .setIndex(partition.id().partition())
-                                .setRecords(MemoryRecords.withRecords(
-                                        Compression.NONE, new SimpleRecord(nowMs, Utils.utf8(value)))))));
-        return send(leader, ProduceRequest.forCurrentMagic(data).build(), response -> {
-            var result = ((ProduceResponse) response)
-                    .data()
-                    .responses()
-                    .iterator()
-                    .next()
-                    .partitionResponses()
-                    .getFirst();
+        MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(nowMs, Utils.utf8(value)));
+        ProduceRequest request =
+                ProduceMessages.request(ProduceMessages.ACKS_ALL, WRITE_TIMEOUT_MS, Map.of(partition.id(), records));
+        return send(leader, request, response -> {
+            var result = ProduceMessages.results((ProduceResponse) response).get(partition.id());
             if (result.errorCode() == Errors.NONE.code()) {
                 acknowledged(partition).add(new Written(partition.id(), result.baseOffset(), value));
                 wrongTimes.remove(partition);

@@ -28,6 +28,13 @@ record Processes(Cluster cluster, Journal journal) {
         }
     }
 
+    void killAtOnce(List<Integer> brokers) throws InterruptedException {
+        brokers.forEach(broker -> cluster.signal(broker, Signal.KILL));
+        for (int broker : brokers) {
+            journal.require(() -> running(broker));
+        }
+    }
+
     void start(int broker) throws InterruptedException {
         cluster.startBroker(broker);
         journal.await(WAIT, () -> notServing(broker))

@@ -14,9 +14,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.common.record.SimpleRecord;
@@ -123,12 +120,7 @@ final class ReorderingWriter implements Sender {
 
     /** Returns whether the batch was acknowledged. An error that a Java producer would not retry is a violation. */
     private boolean report(TopicPartition partition, Payload batch, ProduceResponse response) {
-        var result = response.data()
-                .responses()
-                .iterator()
-                .next()
-                .partitionResponses()
-                .getFirst();
+        var result = ProduceMessages.results(response).get(partition);
         Errors error = Errors.forCode(result.errorCode());
         if (error == Errors.NONE) {
             ledger.commit(partition, result.baseOffset(), batch, "its acknowledgement");
@@ -145,14 +137,7 @@ final class ReorderingWriter implements Sender {
                 (short) 0,
                 batch.sequence(),
                 new SimpleRecord(System.currentTimeMillis(), batch.key(), batch.value()));
-        ProduceRequestData data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(REQUEST_TIMEOUT_MS);
-        data.topicData()
-                .add(new TopicProduceData()
-                        .setName(partition.topic())
-                        .setPartitionData(List.of(new PartitionProduceData()
-                                .setIndex(partition.partition())
-                                .setRecords(records))));
-        return ProduceRequest.forCurrentMagic(data).build();
+        return ProduceMessages.request(ProduceMessages.ACKS_ALL, REQUEST_TIMEOUT_MS, Map.of(partition, records));
     }
 
     @Override

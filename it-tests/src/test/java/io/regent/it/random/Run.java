@@ -5,7 +5,6 @@ import static org.apache.kafka.common.internals.Topic.TRANSACTION_STATE_TOPIC_NA
 
 import io.regent.lab.node.SlowDisks;
 import io.regent.lab.node.StoredLogs;
-import io.regent.local.process.Signal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -83,6 +83,7 @@ public final class Run implements AutoCloseable {
             journal.note("Round " + round);
             play(rounds.next());
             play(machines.some());
+            play(machines.someBlackout());
             play(cuts.some());
         }
         journal.require(topics::unfinishedReassignment);
@@ -119,18 +120,42 @@ public final class Run implements AutoCloseable {
 
     /** Kills a broker just after some of its logs have rolled, and damages what it has not flushed. */
     void cutPower(int broker, Dice damage) throws IOException, InterruptedException {
+        cutPower(List.of(broker), List.of(), setup.topicsWithTwoCopies(), damage);
+    }
+
+    /** Cuts the power of all brokers at once. Only one of them has flushed everything. */
+    void cutAllPower(int intact, Dice damage) throws IOException, InterruptedException {
+        cutPower(
+                Setup.BROKERS.stream().filter(broker -> broker != intact).toList(),
+                List.of(intact),
+                setup.topicsWithTwoCopies().stream()
+                        .filter(topic -> topic.replicas() == Setup.BROKERS.size())
+                        .toList(),
+                damage);
+    }
+
+    private void cutPower(List<Integer> damaged, List<Integer> intact, List<Topic> exposed, Dice damage)
+            throws IOException, InterruptedException {
         // A topic that flushes each record has nothing to lose, and its stall would hold up the others.
-        List<TopicPartition> partitions = Topic.partitionsOf(setup.topicsWithTwoCopies().stream()
-                .filter(topic -> topic != Topic.FLUSHED)
-                .toList());
-        delay(broker, partitions, "\\.log", SlowDisks.Operation.SYNC, SlowDisks.STALL_MS);
-        UnflushedWrites unflushed = new UnflushedWrites(cluster.logDirs(broker), partitions);
-        journal.await(ROLL_WAIT, () -> unflushed.notRolled(Topic.STAMPED.partitions()))
+        List<TopicPartition> partitions = Topic.partitionsOf(
+                exposed.stream().filter(topic -> topic != Topic.FLUSHED).toList());
+        List<UnflushedWrites> unflushed = new ArrayList<>();
+        for (int broker : damaged) {
+            delay(broker, partitions, "\\.log", SlowDisks.Operation.SYNC, SlowDisks.STALL_MS);
+            unflushed.add(new UnflushedWrites(cluster.logDirs(broker), partitions));
+        }
+        journal.await(ROLL_WAIT, () -> unflushed.getLast().notRolled(Topic.STAMPED.partitions()))
                 .ifPresent(log -> journal.note("    " + log));
-        processes().stop(broker, Signal.KILL);
-        cluster.logDirs(broker).forEach(cluster.disks()::restore);
-        unflushed.forget(damage, journal);
-        cluster.logDirs(broker).forEach(logDir -> new StoredLogs(logDir).imitateReboot());
+        // The intact broker dies last, since a record with acks=1 may be lost if all replicas that have it are damaged.
+        List<Integer> victims = Stream.concat(damaged.stream(), intact.stream()).toList();
+        processes().killAtOnce(victims);
+        for (UnflushedWrites writes : unflushed) {
+            writes.forget(damage, journal);
+        }
+        for (int broker : victims) {
+            cluster.logDirs(broker).forEach(cluster.disks()::restore);
+            cluster.logDirs(broker).forEach(logDir -> new StoredLogs(logDir).imitateReboot());
+        }
     }
 
     private void play(List<Step> round) throws Exception {
@@ -172,6 +197,7 @@ public final class Run implements AutoCloseable {
         lasting = new Traffic(cluster, journal, topics.create(Topic.LASTING));
         setup.writers().forEach(writer -> lasting.addWriter(writer, setup.seed()));
         lasting.addReorderingWriter(states, setup.seed());
+        setup.regents().forEach(broker -> lasting.addAcksOneWriter(broker, setup.seed()));
         setup.readers().forEach(lasting::addReader);
         lasting.addConsumer(IsolationLevel.READ_UNCOMMITTED, "");
         lasting.addConsumer(IsolationLevel.READ_COMMITTED, setup.consumerRack());

@@ -3,6 +3,7 @@ package io.regent.it.random;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
@@ -22,6 +23,7 @@ final class Traffic implements AutoCloseable {
     private final Ledger ledger = new Ledger();
     private final ClientThreads threads;
     private final List<Writer> writers = new ArrayList<>();
+    private final List<AcksOneWriter> acksOneWriters = new ArrayList<>();
     private final List<Sender> senders = new ArrayList<>();
     private final List<JavaReader> consumers = new ArrayList<>();
     private final List<ReplicaReader> readers = new ArrayList<>();
@@ -70,6 +72,13 @@ final class Traffic implements AutoCloseable {
         senders.add(threads.start(new ReorderingWriter(cluster, states, topics, ledger, new Dice(seed, "reordering"))));
     }
 
+    void addAcksOneWriter(int broker, long seed) {
+        Dice dice = new Dice(seed, "acks=1 " + broker);
+        AcksOneWriter writer = threads.start(new AcksOneWriter(broker, cluster, topics, ledger, dice));
+        acksOneWriters.add(writer);
+        senders.add(writer);
+    }
+
     void addConsumer(IsolationLevel isolation, String rack) {
         consumers.add(threads.start(new JavaReader(isolation, rack, cluster, partitions, ledger)));
     }
@@ -101,6 +110,11 @@ final class Traffic implements AutoCloseable {
                 .filter(partition -> ledger.end(partition) == 0)
                 .findFirst()
                 .map(partition -> partition + " has no record"));
+        if (!acksOneWriters.isEmpty()) {
+            journal.require(() -> acksOneWriters.stream().anyMatch(AcksOneWriter::hasAcknowledgement)
+                    ? Optional.empty()
+                    : Optional.of("no write with acks=1 has been acknowledged"));
+        }
     }
 
     /**

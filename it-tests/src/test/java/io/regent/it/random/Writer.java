@@ -246,6 +246,7 @@ final class Writer implements Sender {
     private void report(Send send) throws InterruptedException {
         try {
             long offset = send.result().get().offset();
+            // Kafka's broker may have sent this response. AcksOneWriter checks the responses of Regent's brokers.
             if (profile.kind() != Kind.ACKS_ONE) {
                 ledger.commit(send.partition(), offset, send.payload(), "its acknowledgement");
             }

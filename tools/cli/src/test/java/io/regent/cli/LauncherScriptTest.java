@@ -45,6 +45,15 @@ class LauncherScriptTest {
                         "-XX:+UseCompactObjectHeaders");
     }
 
+    /** The option also reaches the nodes that a command starts, through {@code regent.jvm.options}. */
+    @ParameterizedTest
+    @ValueSource(strings = {"broker", "zookeeper", "cluster", "produce"})
+    void noJvmDecodesBase64WithTheFlawedIntrinsic(String command) throws Exception {
+        assertThat(run(java("25.0.3", release("25.0.3", "Any")), command))
+                .contains("-XX:-UseBASE64Intrinsics")
+                .anyMatch(option -> option.matches("-Dregent.jvm.options=.*-XX:-UseBASE64Intrinsics.*"));
+    }
+
     @Test
     void aJavaOlderThan25IsPassedOver() throws Exception {
         Files.move(java("24.0.2", release("24.0.2", "Old")), home.resolve("runtime"));

@@ -60,6 +60,10 @@ final class BadMachines {
             steps.add(
                     new Step("Start broker " + broker, 0, run -> run.processes().start(broker)));
         }
+        steps.add(new Step("Wait for full ISRs", 0, run -> {
+            run.requireHealthy();
+            run.traffic().setInBlackout(false);
+        }));
         return steps;
     }
 

@@ -26,6 +26,7 @@ final class IsrWatch implements Client {
     private final Ledger ledger;
     private final StoredStates states;
     private final Connection connection;
+    private volatile boolean inBlackout;
 
     IsrWatch(int broker, Cluster cluster, StoredStates states, List<TopicPartition> partitions, Ledger ledger) {
         this.broker = broker;
@@ -33,6 +34,14 @@ final class IsrWatch implements Client {
         this.ledger = ledger;
         this.states = states;
         this.connection = new Connection(cluster, broker);
+    }
+
+    /**
+     * Says whether all brokers have lost power. An ISR is never empty, so a damaged replica may then remain as its last
+     * member for as long as the partition has no leader.
+     */
+    void setInBlackout(boolean inBlackout) {
+        this.inBlackout = inBlackout;
     }
 
     @Override
@@ -54,6 +63,9 @@ final class IsrWatch implements Client {
     private void examine(TopicPartition partition, long committedEnd) throws Exception {
         Optional<PartitionState> state = states.of(partition);
         if (state.isEmpty() || !state.get().isr().contains(broker)) {
+            return;
+        }
+        if (inBlackout && !state.get().hasLeader() && state.get().isr().size() == 1) {
             return;
         }
         Long end = logEnds(List.of(partition)).get(partition);

@@ -125,6 +125,7 @@ public final class Run implements AutoCloseable {
 
     /** Cuts the power of all brokers at once. Only one of them has flushed everything. */
     void cutAllPower(int intact, Dice damage) throws IOException, InterruptedException {
+        lasting.setInBlackout(true);
         cutPower(
                 Setup.BROKERS.stream().filter(broker -> broker != intact).toList(),
                 List.of(intact),

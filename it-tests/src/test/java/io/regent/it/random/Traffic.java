@@ -25,6 +25,7 @@ final class Traffic implements AutoCloseable {
     private final List<Writer> writers = new ArrayList<>();
     private final List<AcksOneWriter> acksOneWriters = new ArrayList<>();
     private final List<Sender> senders = new ArrayList<>();
+    private final List<IsrWatch> watches = new ArrayList<>();
     private final List<JavaReader> consumers = new ArrayList<>();
     private final List<ReplicaReader> readers = new ArrayList<>();
     private final List<SpotReader> spotReaders = new ArrayList<>();
@@ -93,7 +94,11 @@ final class Traffic implements AutoCloseable {
     }
 
     void addWatch(int broker, StoredStates states) {
-        threads.start(new IsrWatch(broker, cluster, states, partitions, ledger));
+        watches.add(threads.start(new IsrWatch(broker, cluster, states, partitions, ledger)));
+    }
+
+    void setInBlackout(boolean inBlackout) {
+        watches.forEach(watch -> watch.setInBlackout(inBlackout));
     }
 
     void setPaused(boolean paused) {

@@ -73,7 +73,8 @@ final class SecurityChecks {
             new TokenValidation(values)
                     .missingKeys()
                     .forEach(key -> problems.add(key + ": it must be set, or listener " + name.value()
-                            + " could accept tokens that were signed for another service"));
+                            + " could accept tokens that were signed for another service"
+                            + (key.endsWith("audience") ? " (leave it empty if the tokens have no audience)" : "")));
         }
     }
 

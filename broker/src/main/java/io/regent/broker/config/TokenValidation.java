@@ -40,10 +40,14 @@ public record TokenValidation(Map<String, Object> values) {
                 .toList();
     }
 
+    /**
+     * An empty list of audiences counts as set. Some providers' tokens have no audience, and Kafka's validator then
+     * accepts only such tokens. An empty issuer does not count, because the validator would accept every issuer.
+     */
     private boolean isSet(String key) {
         return Optional.ofNullable(values.get(MECHANISM + key))
                 .or(() -> Optional.ofNullable(values.get(key)))
-                .filter(value -> !value.equals("") && !value.equals(List.of()))
+                .filter(value -> !value.equals(""))
                 .isPresent();
     }
 }

@@ -85,17 +85,10 @@ class OAuthLoginTest {
     @ValueSource(strings = {PREFIX + "oauthbearer.", ""})
     void onlyATokenWithTheProvidersSignatureIssuerAndAudienceLogsIn(String prefixOfValidator) throws Exception {
         KeyPair provider = newKey();
-        RSAPublicKey key = (RSAPublicKey) provider.getPublic();
-        Path keySet = Files.writeString(
-                directory.resolve("keys.json"),
-                "{\"keys\":[{\"kty\":\"RSA\",\"kid\":\"1\",\"alg\":\"RS256\",\"n\":\"%s\",\"e\":\"%s\"}]}"
-                        .formatted(
-                                base64(key.getModulus().toByteArray()),
-                                base64(key.getPublicExponent().toByteArray())));
         keys.put(
                 prefixOfValidator + "sasl.server.callback.handler.class",
                 OAuthBearerValidatorCallbackHandler.class.getName());
-        keys.put(PREFIX + "sasl.oauthbearer.jwks.endpoint.url", keySet.toUri().toString());
+        keys.put(PREFIX + "sasl.oauthbearer.jwks.endpoint.url", urlOfKeys(provider));
         keys.put(PREFIX + "oauthbearer.sasl.oauthbearer.expected.issuer", "provider");
         keys.put("sasl.oauthbearer.expected.audience", "kafka");
         try (LogLines log = new LogLines();
@@ -122,6 +115,38 @@ class OAuthLoginTest {
         }
     }
 
+    @Test
+    void anEmptyAudienceAdmitsOnlyTokensWithoutOneAndAnEmptyIssuerIsRefused() throws Exception {
+        KeyPair provider = newKey();
+        keys.putAll(Map.of(
+                "zookeeper.connect", "127.0.0.1:1",
+                "sasl.oauthbearer.jwks.endpoint.url", urlOfKeys(provider),
+                "sasl.oauthbearer.expected.issuer", "provider",
+                "sasl.oauthbearer.expected.audience", ""));
+        try (SecuredServer server = new SecuredServer(SASL_PLAINTEXT, keys)) {
+            assertThat(server.requestOf(loginWith(token(provider, "\"iss\":\"provider\"")))
+                            .context()
+                            .principal)
+                    .hasToString("User:alice");
+            assertThatThrownBy(() -> server.connect(loginWith(token(provider, "provider", "another"))))
+                    .isInstanceOf(SaslAuthenticationException.class);
+        }
+
+        keys.put("listeners", "PLAINTEXT://127.0.0.1:1,SASL_PLAINTEXT://127.0.0.1:2");
+        BrokerConfig.fromMap(keys);
+        keys.put("sasl.oauthbearer.expected.issuer", "");
+        assertThatThrownBy(() -> BrokerConfig.fromMap(keys)).hasMessageContaining("sasl.oauthbearer.expected.issuer");
+    }
+
+    private String urlOfKeys(KeyPair provider) throws IOException {
+        RSAPublicKey key = (RSAPublicKey) provider.getPublic();
+        String keySet = "{\"keys\":[{\"kty\":\"RSA\",\"kid\":\"1\",\"alg\":\"RS256\",\"n\":\"%s\",\"e\":\"%s\"}]}"
+                .formatted(
+                        base64(key.getModulus().toByteArray()),
+                        base64(key.getPublicExponent().toByteArray()));
+        return Files.writeString(directory.resolve("keys.json"), keySet).toUri().toString();
+    }
+
     private Map<String, String> loginWith(String token) throws IOException {
         Path file = Files.writeString(Files.createTempFile(directory, "token", ".jwt"), token);
         return Map.of(
@@ -143,9 +168,12 @@ class OAuthLoginTest {
     }
 
     private static String token(KeyPair signer, String issuer, String audience) throws Exception {
+        return token(signer, "\"iss\":\"%s\",\"aud\":\"%s\"".formatted(issuer, audience));
+    }
+
+    private static String token(KeyPair signer, String furtherClaims) throws Exception {
         long now = Instant.now().getEpochSecond();
-        String claims = "{\"sub\":\"alice\",\"iss\":\"%s\",\"aud\":\"%s\",\"iat\":%d,\"exp\":%d}"
-                .formatted(issuer, audience, now, now + 3600);
+        String claims = "{\"sub\":\"alice\",%s,\"iat\":%d,\"exp\":%d}".formatted(furtherClaims, now, now + 3600);
         String signed =
                 base64("{\"alg\":\"RS256\",\"kid\":\"1\"}".getBytes(UTF_8)) + "." + base64(claims.getBytes(UTF_8));
         Signature signature = Signature.getInstance("SHA256withRSA");

@@ -19,8 +19,8 @@ config: {}
 existingConfigSecret: ""
 
 # Runs preferred controllers for an existing Kafka cluster, in place of brokers. They take the values under "broker",
-# but have no volumes. "config" needs the brokers' default.replication.factor, delete.topic.enable and
-# auto.create.topics.enable, and their authorizer and policies if they have any.
+# but have no volumes. "config" needs the brokers' default.replication.factor and delete.topic.enable, and
+# their authorizer and policies if they have any.
 controllersOnly: false
 
 # The first is for clients, and the last for the other nodes. Each may have a "protocol", such as SASL_SSL, which

@@ -8,7 +8,7 @@
 {{- if and $v.controllersOnly (not (and $v.zookeeper.connect $v.broker.firstId)) }}
   {{- fail "controllersOnly needs the cluster's zookeeper.connect, and a broker.firstId above the ids of its brokers" }}
 {{- end }}
-{{- range list "default.replication.factor" "delete.topic.enable" "auto.create.topics.enable" }}
+{{- range list "default.replication.factor" "delete.topic.enable" }}
   {{- if and $v.controllersOnly (kindIs "invalid" (index $config .)) }}
     {{- fail (printf "controllersOnly needs the brokers' value of %s in config, since a controller uses its own. Also copy their authorizer and policies" .) }}
   {{- end }}

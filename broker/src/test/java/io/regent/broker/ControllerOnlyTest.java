@@ -274,6 +274,21 @@ class ControllerOnlyTest {
     }
 
     @Test
+    void aPreferredNodeTakesOverFromBrokersWithoutAutoCreationAndCreatesNoTopicEither() throws Exception {
+        BrokerServer broker = cluster.start(
+                BROKER, Map.of("controlled.shutdown.enable", "false", "auto.create.topics.enable", "false"));
+        try (Admin admin = TestCluster.admin(broker)) {
+            awaitController(admin, BROKER);
+            BrokerServer controller = cluster.start(
+                    CONTROLLER, Map.of("regent.node.roles", "controller", "regent.controller.preferred", "true"));
+            awaitController(admin, CONTROLLER);
+
+            assertThat(askFor("stray", controller).errorCounts()).containsOnlyKeys(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            assertThat(admin.listTopics().names().get()).isEmpty();
+        }
+    }
+
+    @Test
     void aNodeWithoutTheBrokersAuthorizerServesOnlyTheBrokers() throws Exception {
         BrokerServer broker = cluster.start(
                 BROKER,

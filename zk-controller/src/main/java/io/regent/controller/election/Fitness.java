@@ -35,7 +35,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *   <li>A permission, certificate, login or listener does not match with the node's own broker, or with most brokers.
  *       If two nodes refuse only each other, nothing shows which is wrong, and the controller stays. A controller-only
  *       node is unfit if the cluster's only broker refuses it.
- *   <li>The node is controller-only, and lacks a {@link Protection} that all brokers have.
+ *   <li>The node is controller-only, and lacks a {@link Protection} that all brokers have, and that it cannot adopt.
  * </ul>
  */
 public final class Fitness {
@@ -120,8 +120,8 @@ public final class Fitness {
     }
 
     /**
-     * An error for each protection that a controller-only node lacks. {@code regent check} reports these errors among
-     * the other settings that differ.
+     * A finding for each protection that a controller-only node lacks. {@code regent check} reports these among the
+     * other settings that differ.
      *
      * @param own see {@link NodeSettings#protections}
      * @param described the brokers that have described their settings
@@ -131,7 +131,7 @@ public final class Fitness {
                 .filter(each -> own.containsKey(each) && each.isMissing(own.get(each), described))
                 .map(each -> new Finding(
                         SETTING_DIFFERS,
-                        Level.ERROR,
+                        each.disqualifies() ? Level.ERROR : Level.WARNING,
                         each.key() + " is " + (own.get(each).isEmpty() ? "unset" : own.get(each))
                                 + " on this node, but "
                                 + described.getFirst().setting(each.key()).orElseThrow() + " on "
@@ -162,7 +162,7 @@ public final class Fitness {
         return Stream.concat(
                         findings.stream()
                                 .filter(finding -> UNSUPPORTED.contains(finding.code())
-                                        || finding.code().equals(SETTING_DIFFERS)),
+                                        || (finding.code().equals(SETTING_DIFFERS) && finding.level() == Level.ERROR)),
                         mismatches.stream()
                                 .filter(finding -> 2 * mismatched > brokers
                                         || finding.nodes().contains(nodeId)))

@@ -38,6 +38,14 @@ public enum Protection {
     }
 
     /**
+     * Whether a node that lacks this protection lets others be the controller. One that only auto-creates topics can
+     * simply stop doing so.
+     */
+    public boolean disqualifies() {
+        return this != NO_AUTO_CREATION;
+    }
+
+    /**
      * Whether a node's value protects less than that of every broker. One broker that is as weak as the node shows a
      * rolling change of the key, which must disqualify nobody.
      *

@@ -440,7 +440,6 @@ class UnfitNodeTest extends LoopFixture {
         "CREATE_POLICY, '', com.example.Policy",
         "ALTER_POLICY, '', com.example.Policy",
         "NO_DELETION, true, false",
-        "NO_AUTO_CREATION, true, false",
         "REPLICATION_FACTOR, 2, 3"
     })
     void aNodeThatLacksAProtectionOfAllBrokersStaysAwayUntilOneBrokerHasItsValue(
@@ -486,6 +485,23 @@ class UnfitNodeTest extends LoopFixture {
         registered(broker(1), broker(2), broker(3), broker(4));
         pass(RESIGNS_WITHIN_MS);
         assertThat(store.resignations).hasSize(1);
+    }
+
+    @Test
+    void aNodeThatDiffersOnlyInAutoCreationTakesOverAndStays() {
+        protections = Map.of(Protection.NO_AUTO_CREATION, "true");
+        for (int id : List.of(1, 2, 3)) {
+            found.put(
+                    id,
+                    broker -> GivenSurveys.with(GivenSurveys.kafka39(broker), "auto.create.topics.enable", "false"));
+        }
+        join(Candidacy.PREFERRED);
+        pass(BrokerReachability.CHECK_MS);
+        assertThat(store.takenOverFrom).isNotEmpty();
+
+        winElection();
+        pass(RESIGNS_WITHIN_MS);
+        assertThat(store.resignations).isEmpty();
     }
 
     @Test

@@ -175,7 +175,8 @@ final class SettingChecks {
     /** Whether the running node would let others be the controller because of this key. */
     private static boolean disqualifies(String key, Observation seen, List<BrokerSurvey> described) {
         return LocalControllerNode.protections(seen.config()).entrySet().stream()
-                .anyMatch(own -> own.getKey().key().equals(key) && own.getKey().isMissing(own.getValue(), described));
+                .filter(own -> own.getKey().key().equals(key) && own.getKey().disqualifies())
+                .anyMatch(own -> own.getKey().isMissing(own.getValue(), described));
     }
 
     private static String configured(Observation seen, String key) {

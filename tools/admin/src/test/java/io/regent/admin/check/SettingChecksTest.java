@@ -126,7 +126,6 @@ class SettingChecksTest {
     @CsvSource({
         "create.topic.policy.class.name, com.example.Policy",
         "alter.config.policy.class.name, com.example.Policy",
-        "auto.create.topics.enable, false",
         "default.replication.factor, 3"
     })
     void aProtectionThatAControllerOnlyNodeLacksIsAnErrorExceptInARollingChange(String key, String brokers) {
@@ -134,6 +133,13 @@ class SettingChecksTest {
         assertThat(only()).extracting(Finding::key, Finding::level).containsExactly(Optional.of(key), Level.ERROR);
 
         given.kafka(2, Map.of());
+        assertThat(only().level()).isEqualTo(Level.WARNING);
+    }
+
+    @Test
+    void autoCreationOnAControllerOnlyNodeIsOnlyAWarning() {
+        given.with("regent.node.roles", "controller").kafka(1, Map.of("auto.create.topics.enable", "false"));
+
         assertThat(only().level()).isEqualTo(Level.WARNING);
     }
 }

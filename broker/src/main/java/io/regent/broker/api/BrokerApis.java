@@ -178,7 +178,11 @@ public final class BrokerApis implements AutoCloseable {
         this.newProducers = new NewProducers(components.logs().producerBudget(), Time.SYSTEM);
         this.sessions = new FetchSessions(
                 this.config.getInt(ServerConfigs.MAX_INCREMENTAL_FETCH_SESSION_CACHE_SLOTS_CONFIG), Time.SYSTEM);
-        this.hints = new SilentBrokerHints(identity.brokerId(), controller::mayHaveJustDied, Time.SYSTEM);
+        this.hints = new SilentBrokerHints(
+                identity.brokerId(),
+                controller::mayHaveJustDied,
+                id -> controller.suspected().contains(id),
+                Time.SYSTEM);
         if (this.config.getBoolean(RegentConfigs.CLIENT_HINTS_ENABLE_CONFIG)) {
             components.metadata().addListener((now, _) -> hints.onUpdate(now));
         }

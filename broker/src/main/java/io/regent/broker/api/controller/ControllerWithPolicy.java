@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -122,5 +123,10 @@ public final class ControllerWithPolicy implements LocalController {
     @Override
     public boolean mayHaveJustDied(int brokerId) {
         return controller.mayHaveJustDied(brokerId);
+    }
+
+    @Override
+    public Set<Integer> suspected() {
+        return controller.suspected();
     }
 }

@@ -3,6 +3,7 @@ package io.regent.broker.api.controller;
 import io.regent.controller.core.event.ControllerResponse;
 import io.regent.controller.core.event.Event;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.NotControllerException;
 
@@ -27,6 +28,11 @@ public interface LocalController {
 
     /** Whether a broker may have died a moment ago, so that its partitions are about to get other leaders. */
     boolean mayHaveJustDied(int brokerId);
+
+    /** The brokers that this node suspects. */
+    default Set<Integer> suspected() {
+        return Set.of();
+    }
 
     /**
      * Submits a request to the controller of this node.

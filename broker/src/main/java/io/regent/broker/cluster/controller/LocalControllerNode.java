@@ -269,7 +269,7 @@ public final class LocalControllerNode implements LocalController, AutoCloseable
         return node.status().image();
     }
 
-    /** The brokers that this node suspects. */
+    @Override
     public Set<Integer> suspected() {
         return node.status().suspected();
     }

@@ -59,7 +59,7 @@ class FetchHandlerTest {
     Path directory;
 
     private final FetchSessions sessions = new FetchSessions(10, Time.SYSTEM);
-    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, Time.SYSTEM);
+    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, _ -> false, Time.SYSTEM);
     private TestBroker broker;
     private FetchHandler handler;
 

@@ -62,7 +62,7 @@ class ReplacedBrokerTest {
     private static final int UNKNOWN = 3;
 
     private final FetchSessions sessions = new FetchSessions(10, Time.SYSTEM);
-    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, Time.SYSTEM);
+    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, _ -> false, Time.SYSTEM);
     private TestBroker broker;
     private FetchHandler fetches;
 

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which clients of broker 1 are asked to refresh their metadata when broker 2 or 3 fails. */
@@ -60,8 +61,9 @@ class SilentBrokerHintsTest {
 
     private final FakeTime time = new FakeTime(0);
     private final Set<Integer> killed = new HashSet<>();
+    private final Set<Integer> suspected = new HashSet<>();
     private final FetchSessions sessions = new FetchSessions(10, Time.SYSTEM);
-    private final SilentBrokerHints hints = new SilentBrokerHints(1, killed::contains, time);
+    private final SilentBrokerHints hints = new SilentBrokerHints(1, killed::contains, suspected::contains, time);
     private TestBroker broker;
     private FetchHandler fetches;
 
@@ -196,6 +198,49 @@ class SilentBrokerHintsTest {
         assertThat(consumer.fetch(LED)).containsExactly(NONE);
     }
 
+    /** The controller keeps a suspected broker in the metadata while it leads anything, such as an only replica. */
+    @Test
+    void aSuspectedBrokerThatStaysInTheMetadataGivesOneHintWhenItsLeadersHaveMoved() {
+        Connection consumer = new Connection(JAVA);
+        suspected.add(2);
+        announceLeader(2, 1, 2, 3);
+        time.sleep(SilentBrokerHints.SETTLE_MS);
+        assertThat(consumer.fetch(LED)).as("before the failover").containsExactly(NONE);
+
+        announceLeader(3, 1, 2, 3);
+        assertThat(consumer.fetch(LED)).as("while more leaders may move").containsExactly(NONE);
+        announceLeader(3, 1, 2, 3);
+        time.sleep(SilentBrokerHints.SETTLE_MS);
+        assertThat(consumer.fetch(LED)).containsExactly(REPLICA_NOT_AVAILABLE);
+
+        announceLeader(3, 1, 3);
+        assertThat(consumer.fetch(LED)).as("after its session's end").containsExactly(NONE);
+    }
+
+    @Test
+    void aPlannedChangeOfLeaderGivesNone() {
+        Connection consumer = new Connection(JAVA);
+        announceLeader(3, 1, 2, 3);
+        time.sleep(SilentBrokerHints.SETTLE_MS);
+
+        assertThat(consumer.fetch(LED)).containsExactly(NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "librdkafka, 1.4.4, NONE",
+        "confluent-kafka-python, 1.5.0-rdkafka-1.4.2, NONE",
+        "librdkafka, 1.5.0, REPLICA_NOT_AVAILABLE",
+        "confluent-kafka-javascript, 1.4.0-librdkafka-2.11.0, REPLICA_NOT_AVAILABLE"
+    })
+    void librdkafkaGetsAHintOnlyInTheVersionsThatHideItFromTheApplication(
+            String software, String version, Errors expected) {
+        Connection consumer = new Connection(software, version);
+        announceLeader(3, 1, 3);
+
+        assertThat(consumer.fetch(LED)).containsExactly(expected);
+    }
+
     @Test
     void theLossOfAnOnlyReplicaGivesNone() {
         Connection consumer = new Connection(JAVA);
@@ -280,11 +325,15 @@ class SilentBrokerHintsTest {
     private final class Connection implements Request.Responder {
         private final String id = UUID.randomUUID().toString();
         private final long connectedNs = time.nanoseconds();
-        private final String software;
+        private final ClientInformation software;
         private FetchResponse response;
 
         Connection(String software) {
-            this.software = software;
+            this(software, "1");
+        }
+
+        Connection(String software, String version) {
+            this.software = new ClientInformation(software, version);
             time.sleep(1);
         }
 
@@ -302,7 +351,7 @@ class SilentBrokerHintsTest {
                     KafkaPrincipal.ANONYMOUS,
                     TestBroker.LISTENER,
                     SecurityProtocol.PLAINTEXT,
-                    new ClientInformation(software, "1"),
+                    software,
                     false);
             response = null;
             fetches.handle(new Request(context, body, this));

@@ -56,7 +56,7 @@ class WaitingFetchesTest {
 
     private final List<TestClient> clients = new ArrayList<>();
     private final FetchSessions sessions = new FetchSessions(10, Time.SYSTEM);
-    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, Time.SYSTEM);
+    private final SilentBrokerHints hints = new SilentBrokerHints(1, _ -> false, _ -> false, Time.SYSTEM);
     private final RequestServer server = new RequestServer(TestServer.config(Map.of()));
     private final AtomicInteger handled = new AtomicInteger();
     private TestBroker broker;

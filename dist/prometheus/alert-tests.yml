@@ -92,7 +92,7 @@ tests:
         eval_time: 25m
         exp_alerts:
           - exp_labels: {job: kafka, instance: host1, severity: warning}
-            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentnodeunfit", summary: "host1 stands back from controller elections. Its log says why."}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentnodeunfit", summary: "host1 cannot serve as controller. Its log says why."}
 
   - interval: 1m
     input_series:
@@ -368,12 +368,12 @@ tests:
         eval_time: 21m
         exp_alerts:
           - exp_labels: {job: kafka, server: "zk2:2181", severity: warning}
-            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentzookeeperserverdown", summary: "ZooKeeper server zk2:2181 is down or cut off. Stop no other server until it is back."}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentzookeeperserverdown", summary: "ZooKeeper server zk2:2181 is down or unreachable. Stop no other server until it is back."}
       - alertname: RegentZooKeeperServerDown
         eval_time: 26m
         exp_alerts:
           - exp_labels: {job: kafka, server: "zk2:2181", severity: warning}
-            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentzookeeperserverdown", summary: "ZooKeeper server zk2:2181 is down or cut off. Stop no other server until it is back."}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentzookeeperserverdown", summary: "ZooKeeper server zk2:2181 is down or unreachable. Stop no other server until it is back."}
 
   # Full disks raise one critical alert. It names their brokers, and neither the leader host1 nor a node of another cluster.
   - interval: 1m
@@ -475,7 +475,7 @@ tests:
         eval_time: 22m
         exp_alerts:
           - exp_labels: {job: kafka, broker: "3", severity: warning}
-            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentbrokerdown", summary: "Broker 3 is down or cut off, and is not in maintenance. Run regent health to see what to do."}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentbrokerdown", summary: "Broker 3 is down or unreachable, and is not in maintenance. Run regent health to see what to do."}
 
   # Broker 3 is cut off, and keeps an old view in which it is live and broker 2 is down.
   - interval: 1m
@@ -491,7 +491,7 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {job: kafka, broker: "3", severity: warning}
-            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentbrokerdown", summary: "Broker 3 is down or cut off, and is not in maintenance. Run regent health to see what to do."}
+            exp_annotations: {runbook_url: "docs/guide/runbook.md#regentbrokerdown", summary: "Broker 3 is down or unreachable, and is not in maintenance. Run regent health to see what to do."}
 
   # A slow rolling restart of the brokers and then of ZooKeeper raises no alert at any time.
   - interval: 1m

@@ -20,9 +20,9 @@ import org.apache.kafka.server.metrics.KafkaMetricsGroup;
  * Keeps the {@link FollowerDelays} of every other live broker, and shows them as gauges and warnings. Any thread may
  * call it, and readers take no lock.
  *
- * <p>The gauge {@code FollowerDelayMs} is the median of the last 30 seconds, and 0 without writes with acks=all. A
- * write that arrives while the follower is busy can wait twice as long. The follower may be Kafka's. {@code regent
- * health} names each follower once, with the longest delay that a leader reports.
+ * <p>The gauge {@code FollowerDelayMs} is the median of the last 30 seconds, and 0 while no write waits. A write that
+ * arrives while the follower is busy can wait twice as long. The follower may be Kafka's. {@code regent health} names
+ * each follower once, with the longest delay that a leader reports.
  */
 public final class SlowFollowers implements AutoCloseable {
     /** How often the owner should call {@link #sample}. */

@@ -14,11 +14,11 @@ import java.util.concurrent.atomic.AtomicLong;
  *       neither for {@code min.insync.replicas} nor for a flush. A follower must have reached it to join the ISR.
  *   <li>After {@link ReplicaSettings#acksOneWaitMs}, the leader asks the controller to remove the members that lack the
  *       write. The removal proves that this broker still leads, and keeps those members from being elected. Time alone
- *       never acknowledges. Once a follower was removed in one partition, its silence counts as waiting time in the
- *       others, so that a producer pauses once, and not once for each partition.
+ *       never acknowledges. Once a follower is suspected, or its removal was proposed in any partition, its
+ *       silence counts as waiting time. So a producer pauses once, and not once for each partition or leader.
  *   <li>If that leaves the leader alone, it commits nothing until a follower is back, or the write is a session timeout
  *       old. So a write with {@code acks=all} gets a single copy no sooner than in Kafka.
- *   <li>If no controller responds for a session timeout, the members that still fetch are enough, so that a dead
+ *   <li>If no controller responds to this broker for a session timeout, the members that still fetch are enough, so that a dead
  *       follower does not stop writes for a whole outage of ZooKeeper. A leader that is cut off has no such member.
  *   <li>A write fails if none of this has helped, or if another broker may lead by now.
  * </ol>
@@ -77,8 +77,9 @@ final class AcksOneProgress {
         return waitedMs > 2 * waitMs + sessionMs;
     }
 
-    void proposed(long nowMs) {
-        noControllerFromMs = nowMs + sessionMs;
+    /** @param unansweredSinceMs since when this broker awaits a controller's response, for any partition */
+    void proposed(long unansweredSinceMs) {
+        noControllerFromMs = unansweredSinceMs + sessionMs;
     }
 
     /** Notes that a controller has refused the pending change as outdated, so that another broker may lead by now. */

@@ -36,4 +36,7 @@ public interface AlterPartitionChannel {
      * @return fails with Kafka's exception for the controller's error code of this partition
      */
     CompletableFuture<Confirmed> alter(Proposal proposal);
+
+    /** Returns for how long the current request has awaited a controller's response, or 0 if there is no request. */
+    long unansweredMs();
 }

@@ -1,5 +1,6 @@
 package io.regent.broker.replica;
 
+import com.google.common.collect.Sets;
 import io.regent.broker.log.manager.DiskStalls;
 import io.regent.broker.log.manager.LogManager;
 import io.regent.broker.metadata.MetadataCache;
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
  * @param time for lag times, pauses and timeouts
  * @param brokerEpoch this broker's present epoch, the czxid of its registration
  * @param confirmLeadership reads in ZooKeeper whether this broker still leads a partition; false if that is unknown
- * @param stoppedFollowers the brokers that this one has removed from an ISR, and that have not fetched since
+ * @param stoppedFollowers the brokers that this one has proposed to remove from an ISR, and that have not fetched since
  */
 public record PartitionContext(
         ReplicaSettings settings,
@@ -52,5 +53,10 @@ public record PartitionContext(
 
     public int brokerId() {
         return settings.brokerId();
+    }
+
+    /** Returns the stopped followers and the suspected brokers. */
+    Set<Integer> mayHaveStopped() {
+        return Sets.union(stoppedFollowers, unreliablePeers.get().suspected());
     }
 }

@@ -65,7 +65,7 @@ class ControllerChannelTest {
     void start() {
         channel = new ControllerChannel(
                 "test-channel", OutgoingSecurity.plaintext(LISTENER), () -> controller, 10_000, Time.SYSTEM);
-        sender = new AlterPartitionSender(1, brokerEpoch::get, channel);
+        sender = new AlterPartitionSender(1, brokerEpoch::get, channel, Time.SYSTEM);
         channel.start();
     }
 
@@ -134,6 +134,23 @@ class ControllerChannelTest {
     void aProposalIsAnsweredByTheController() throws Exception {
         controller = Optional.of(broker(2, ControllerChannelTest::agree));
         assertThat(get(sender.alter(proposal(0, 1, 2)))).isEqualTo(new Confirmed(1, 4, 10, Set.of(1, 2)));
+    }
+
+    @Test
+    void theTimeWithoutAResponseRunsFromTheFirstProposalUntilAControllerResponds() throws Exception {
+        FakeTime time = new FakeTime(0);
+        AlterPartitionSender timed = new AlterPartitionSender(1, brokerEpoch::get, channel, time);
+        time.sleep(1_000);
+        var _ = timed.alter(proposal(0, 1));
+        time.sleep(20);
+        var second = timed.alter(proposal(1, 1));
+        assertThat(timed.unansweredMs()).isEqualTo(20);
+
+        controller = Optional.of(broker(2, ControllerChannelTest::agree));
+        get(second);
+        time.sleep(1_000);
+
+        assertThat(timed.unansweredMs()).isZero();
     }
 
     @Test
@@ -240,7 +257,7 @@ class ControllerChannelTest {
     void aProposalThatCouldNotBeSentIsSentAgain() throws Exception {
         controller = Optional.of(broker(2, ControllerChannelTest::agree));
         AtomicInteger looks = new AtomicInteger();
-        AlterPartitionSender stumbling = new AlterPartitionSender(1, () -> failingFirst(looks, 7L), channel);
+        AlterPartitionSender stumbling = new AlterPartitionSender(1, () -> failingFirst(looks, 7L), channel, Time.SYSTEM);
 
         assertThat(get(stumbling.alter(proposal(0, 1))).partitionEpoch()).isEqualTo(10);
     }
@@ -258,7 +275,7 @@ class ControllerChannelTest {
             stumbling.start();
             assertThatThrownBy(() -> stumbling.send(shutdown(), 20_000).get(20, TimeUnit.SECONDS))
                     .hasCauseInstanceOf(OutOfMemoryError.class);
-            assertThat(get(new AlterPartitionSender(1, () -> 7, stumbling).alter(proposal(0, 1)))
+            assertThat(get(new AlterPartitionSender(1, () -> 7, stumbling, Time.SYSTEM).alter(proposal(0, 1)))
                             .partitionEpoch())
                     .isEqualTo(10);
         }

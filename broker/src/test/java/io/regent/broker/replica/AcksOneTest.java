@@ -186,8 +186,35 @@ class AcksOneTest {
     }
 
     @Test
-    void aRemovedFollowerCountsAsStoppedUntilItsNextFetch() {
-        removeLastFollower();
+    void aSuspectedFollowerLeavesWithoutAPauseOnceItHasBeenSilentForAsLong() {
+        lead(1, 2);
+        broker.unreliablePeers = new UnreliablePeers(Set.of(), Set.of(), Set.of(2), ALL);
+        broker.time.sleep(ACKS_ONE_WAIT_MS - 1);
+        var _ = produce(broker, 1, "a");
+        assertThat(broker.controller.waiting()).isZero();
+
+        broker.time.sleep(1);
+        var _ = produce(broker, 1, "b");
+
+        assertThat(broker.controller.waiting()).isOne();
+        assertThat(broker.controller.proposedIsr()).containsExactly(1);
+    }
+
+    @Test
+    void theSilenceOfASuspectedFollowerCountsOnlySinceThisBrokerLeads() {
+        broker.unreliablePeers = new UnreliablePeers(Set.of(), Set.of(), Set.of(2), ALL);
+        broker.lead(4, 1, 2);
+
+        var _ = produce(broker, 1, "a");
+
+        assertThat(broker.controller.waiting()).isZero();
+    }
+
+    @Test
+    void aFollowerCountsAsStoppedFromTheProposalOfItsRemovalUntilItsNextFetch() {
+        lead(1, 2);
+        var _ = produce(broker, 1, "a");
+        hasWaited(ACKS_ONE_WAIT_MS);
         assertThat(broker.context.stoppedFollowers()).containsExactly(2);
 
         follow(broker, 2, 0);
@@ -254,6 +281,20 @@ class AcksOneTest {
 
         assertSucceeded(written);
         assertThat(highWatermark()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {SESSION_MS - 1, SESSION_MS})
+    void theTimeWithoutAControllerInOtherPartitionsCountsTowardsThatSession(long unansweredMs) {
+        lead(1, 2, 3);
+        broker.time.sleep(SESSION_MS);
+        broker.context.stoppedFollowers().add(3);
+        broker.controller.unansweredMs = unansweredMs;
+
+        var written = produce(broker, 1, "a");
+        follow(broker, 2, 1);
+
+        assertThat(written.isDone()).isEqualTo(unansweredMs == SESSION_MS);
     }
 
     @Test

@@ -26,6 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterPartitionRequest;
 import org.apache.kafka.common.requests.AlterPartitionResponse;
 import org.apache.kafka.common.utils.ExponentialBackoff;
+import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -47,6 +48,10 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
     private final int brokerId;
     private final LongSupplier brokerEpoch;
     private final ControllerChannel channel;
+    private final Time time;
+
+    /** When the request was sent that awaits a response; {@link Long#MAX_VALUE} if there is none. */
+    private volatile long sentMs = Long.MAX_VALUE;
 
     @GuardedBy("this")
     private final Map<TopicPartition, Item> waiting = new LinkedHashMap<>();
@@ -63,10 +68,17 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
     }
 
     /** @param channel used for nothing else: a slow request of another kind must not delay ISR changes */
-    public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, ControllerChannel channel) {
+    public AlterPartitionSender(int brokerId, LongSupplier brokerEpoch, ControllerChannel channel, Time time) {
         this.brokerId = brokerId;
         this.brokerEpoch = brokerEpoch;
         this.channel = channel;
+        this.time = time;
+    }
+
+    @Override
+    public long unansweredMs() {
+        long nowMs = time.hiResClockMs();
+        return nowMs - Math.min(sentMs, nowMs);
     }
 
     @Override
@@ -98,6 +110,7 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
         retryOnError(batch, () -> {
             Map<Uuid, String> names = new HashMap<>();
             AlterPartitionRequest.Builder request = request(batch, names);
+            sentMs = time.hiResClockMs();
             channel.send(request, Long.MAX_VALUE)
                     .whenComplete((response, failure) ->
                             retryOnError(batch, () -> onResponse(batch, names, response, failure)));
@@ -160,6 +173,7 @@ public final class AlterPartitionSender implements AlterPartitionChannel {
     }
 
     private void onResponse(List<Item> batch, Map<Uuid, String> names, ClientResponse response, Throwable failure) {
+        sentMs = Long.MAX_VALUE;
         if (failure != null) {
             batch.forEach(item -> item.result.completeExceptionally(failure));
             proceed();

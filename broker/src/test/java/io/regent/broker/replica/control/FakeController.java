@@ -15,6 +15,13 @@ public final class FakeController implements AlterPartitionChannel {
 
     private final Deque<Asked> asked = new ArrayDeque<>();
 
+    public volatile long unansweredMs;
+
+    @Override
+    public long unansweredMs() {
+        return unansweredMs;
+    }
+
     @Override
     public synchronized CompletableFuture<Confirmed> alter(Proposal proposal) {
         Asked one = new Asked(proposal, new CompletableFuture<>());

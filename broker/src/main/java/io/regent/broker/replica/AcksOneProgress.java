@@ -13,13 +13,15 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>A write is acknowledged when every member of the ISR has it. Unlike the high watermark, that {@link #end} waits
  *       neither for {@code min.insync.replicas} nor for a flush. A follower must have reached it to join the ISR.
  *   <li>After {@link ReplicaSettings#acksOneWaitMs}, the leader asks the controller to remove the members that lack the
- *       write. The removal proves that this broker still leads, and keeps those members from being elected. Time alone
- *       never acknowledges. Once a follower is suspected, or its removal was proposed in any partition, its
- *       silence counts as waiting time. So a producer pauses once, and not once for each partition or leader.
+ *       write, except those that it {@link #spares}. The removal proves that this broker still leads, and keeps those
+ *       members from being elected. Time alone never acknowledges. Once a follower is suspected, or its removal was
+ *       proposed in any partition, its silence counts as waiting time. So a producer pauses once, and not once for each
+ *       partition or leader.
  *   <li>If that leaves the leader alone, it commits nothing until a follower is back, or the write is a session timeout
  *       old. So a write with {@code acks=all} gets a single copy no sooner than in Kafka.
- *   <li>If no controller responds to this broker for a session timeout, the members that still fetch are enough, so that a dead
- *       follower does not stop writes for a whole outage of ZooKeeper. A leader that is cut off has no such member.
+ *   <li>If no controller responds to this broker for a session timeout, the members that still fetch are enough, so
+ *       that a dead follower does not stop writes for a whole outage of ZooKeeper. A leader that is cut off has no such
+ *       member.
  *   <li>A write fails if none of this has helped, or if another broker may lead by now.
  * </ol>
  */
@@ -56,12 +58,25 @@ final class AcksOneProgress {
         if (isr.isInFlight() && nowMs >= noControllerFromMs) {
             next = isr.maximalIsr().stream()
                     .map(id -> followers.getOrDefault(id, FollowerState.UNKNOWN))
-                    .filter(member -> member.fetchedInEpoch() && nowMs - member.lastRequestMs() <= waitMs)
+                    .filter(member -> stillFetches(member, nowMs))
                     .mapToLong(FollowerState::endOffsetValue)
                     .min()
                     .orElse(endOfIsr);
         }
         return next > end.get() && end.getAndAccumulate(next, Math::max) < next;
+    }
+
+    boolean stillFetches(FollowerState member, long nowMs) {
+        return member.fetchedInEpoch() && nowMs - member.lastRequestMs() < waitMs;
+    }
+
+    /**
+     * Whether rule 2 spares a member without which nothing could be committed. One that is only slow stays for a
+     * session timeout longer, and slows the producers. Without it they could outrun the followers, which could then
+     * never rejoin, and consumers would wait for as long as that load lasts.
+     */
+    boolean spares(FollowerState needed, long waitedMs, long nowMs) {
+        return stillFetches(needed, nowMs) && waitedMs < waitMs + sessionMs;
     }
 
     /**

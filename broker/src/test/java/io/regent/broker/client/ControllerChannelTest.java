@@ -257,7 +257,8 @@ class ControllerChannelTest {
     void aProposalThatCouldNotBeSentIsSentAgain() throws Exception {
         controller = Optional.of(broker(2, ControllerChannelTest::agree));
         AtomicInteger looks = new AtomicInteger();
-        AlterPartitionSender stumbling = new AlterPartitionSender(1, () -> failingFirst(looks, 7L), channel, Time.SYSTEM);
+        AlterPartitionSender stumbling =
+                new AlterPartitionSender(1, () -> failingFirst(looks, 7L), channel, Time.SYSTEM);
 
         assertThat(get(stumbling.alter(proposal(0, 1))).partitionEpoch()).isEqualTo(10);
     }

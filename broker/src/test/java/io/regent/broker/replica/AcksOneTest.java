@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 1 leads, and its writes with acks=1 wait for the followers 2 and 3. The tests take the steps of the timer. */
@@ -136,6 +137,80 @@ class AcksOneTest {
     }
 
     @Test
+    void aSlowFollowerLeavesIfConsumersDoNotNeedIt() {
+        broker.topicConfig.put("min.insync.replicas", "2");
+        lead(1, 2, 3);
+        var _ = produce(broker, 1, "a");
+        follow(broker, 2, 1);
+        follow(broker, 3, 0);
+
+        hasWaited(ACKS_ONE_WAIT_MS);
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 0", "3, 1"})
+    void slowFollowersThatConsumersNeedStayForASessionLonger(String minIsr, long endOfFollower2) {
+        broker.topicConfig.put("min.insync.replicas", minIsr);
+        lead(1, 2, 3);
+        var _ = produce(broker, 1, "a");
+        follow(broker, 2, endOfFollower2);
+        follow(broker, 3, 0);
+
+        hasWaited(ACKS_ONE_WAIT_MS + SESSION_MS - 1);
+        assertThat(broker.controller.waiting()).isZero();
+
+        assertThat(hasWaited(ACKS_ONE_WAIT_MS + SESSION_MS)).isTrue();
+        assertThat(broker.controller.proposedIsr()).doesNotContain(3);
+    }
+
+    /** Follower 2 fetches, but is never caught up for three times replica.lag.time.max.ms. */
+    private void lagBehindWrites(int acks, String minIsr) {
+        broker.topicConfig.put("min.insync.replicas", minIsr);
+        lead(1, 2);
+        var _ = produce(broker, acks, "a");
+        follow(broker, 2, 0);
+        broker.time.sleep(3 * TestBroker.LAG_MS);
+        follow(broker, 2, 0);
+    }
+
+    @Test
+    void aFollowerThatTheMinimumNeedsIsNotRemovedForLagWhileItFetchesForWaitingWrites() {
+        lagBehindWrites(1, "2");
+
+        partition.maybeShrinkIsr();
+        assertThat(broker.controller.waiting()).isZero();
+        assertThat(partition.leaderState().orElseThrow().isOverstaying(2)).isFalse();
+
+        broker.time.sleep(ACKS_ONE_WAIT_MS);
+        partition.maybeShrinkIsr();
+        assertThat(broker.controller.proposedIsr()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "-1, 2"})
+    void otherFollowersAreRemovedForLagAsInKafka(int acks, String minIsr) {
+        lagBehindWrites(acks, minIsr);
+
+        partition.maybeShrinkIsr();
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1);
+    }
+
+    @Test
+    void aStoppedFollowerLeavesAndTheSlowOneBesideItStays() {
+        lead(1, 2, 3);
+        var _ = produce(broker, 1, "a");
+        broker.time.sleep(ACKS_ONE_WAIT_MS);
+        follow(broker, 2, 0);
+
+        hasWaited(ACKS_ONE_WAIT_MS);
+
+        assertThat(broker.controller.proposedIsr()).containsExactly(1, 2);
+    }
+
+    @Test
     void aHealthyFollowerGetsMoreTimeForItsFirstFetchInAnEpoch() {
         lead(1, 2);
         broker.lead(6, 1, 2);
@@ -214,6 +289,7 @@ class AcksOneTest {
     void aFollowerCountsAsStoppedFromTheProposalOfItsRemovalUntilItsNextFetch() {
         lead(1, 2);
         var _ = produce(broker, 1, "a");
+        broker.time.sleep(ACKS_ONE_WAIT_MS);
         hasWaited(ACKS_ONE_WAIT_MS);
         assertThat(broker.context.stoppedFollowers()).containsExactly(2);
 

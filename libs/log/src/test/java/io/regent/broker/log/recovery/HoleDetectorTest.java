@@ -14,6 +14,7 @@ import io.regent.broker.log.repair.RangeRepair;
 import io.regent.broker.log.segment.DamagedRange;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which gaps between segments count as missing ranges. Kafka's own class writes the segments. */
 class HoleDetectorTest {
@@ -208,6 +211,50 @@ class HoleDetectorTest {
         assertThat(rangesAfterStart(DELETE, new LogLoader.Checkpoints(false, 0, 8)))
                 .isEmpty();
         assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"compact, true, 0", "compact, false, 0", "'compact,delete', true, 0", "delete, false, 2"})
+    void whatAFinishedCleaningOrDeletionHasLeftExplainsNoHole(String policy, boolean isClean, long start)
+            throws IOException {
+        writeWithoutTheFirstFour(start);
+        Files.createFile(fixture.dir.toPath().resolve("%020d.log.deleted".formatted(0)));
+        Files.createFile(fixture.dir.toPath().resolve("%020d.index.deleted".formatted(0)));
+
+        assertThat(rangesAfterStart(
+                        LogFixture.config("cleanup.policy", policy), new LogLoader.Checkpoints(isClean, 0, 10)))
+                .containsExactly(start + "-3");
+    }
+
+    @Test
+    void aTimeIndexThatWasLeftBehindDoesNotDateTheHole() throws IOException {
+        writeWithoutTheFirstFour(0);
+        Files.write(
+                fixture.dir.toPath().resolve("%020d.timeindex".formatted(0)),
+                ByteBuffer.allocate(24)
+                        .putLong(1)
+                        .putInt(0)
+                        .putLong(2)
+                        .putInt(1)
+                        .array());
+
+        assertThat(rangesAfterStart(DELETE, CLEAN)).containsExactly("0-3");
+        assertThat(log.store().segments().get(0).orElseThrow().largestTimestamp())
+                .isGreaterThan(2);
+    }
+
+    @Test
+    void aCrashWhileTheCleanerReplacesTheOldestSegmentLeavesNoHole() throws IOException {
+        write(0, 2);
+        writeWithoutTheFirstFour(0);
+        for (File file : fixture.dir.listFiles((_, name) -> name.startsWith("%020d.".formatted(0)))) {
+            Files.move(file.toPath(), Path.of(file + ".swap"));
+        }
+
+        assertThat(rangesAfterStart(
+                        LogFixture.config("cleanup.policy", "compact"), new LogLoader.Checkpoints(false, 0, 10)))
+                .isEmpty();
+        assertThat(LogFixture.values(log, 0)).hasSize(10);
     }
 
     @Test

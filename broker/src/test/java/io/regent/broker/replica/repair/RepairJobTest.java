@@ -166,6 +166,27 @@ class RepairJobTest {
         assertThat(lastingFinding(sound)).contains("keeps trying").doesNotContain("discard");
     }
 
+    @Test
+    void aRepairThatHasFoundNoRoomPausesUntilThereIsRoom() throws IOException {
+        loseFrom(0);
+        own.log().space().reserve(own.log().dir().getTotalSpace(), () -> {});
+        List<Integer> fetched = new ArrayList<>();
+        OtherReplica source = whole((offset, maxBytes) -> {
+            fetched.add(maxBytes);
+            return RepairableLog.pair(offset, 5, offset == 0 ? 3_000_000 : 10);
+        });
+        var situation = new RepairJob.Situation(own.log(), own.findDamage(), 5, List.of(1), List.of(1), List.of());
+        var job = new RepairJob(situation, broker.context.logs().cleaner(), Optional.empty());
+
+        IntStream.range(0, 3).forEach(_ -> job.runRound(_ -> source));
+        // The smaller fetches only ask whether the source has any record.
+        assertThat(fetched).filteredOn(bytes -> bytes > 64 << 10).hasSize(1);
+
+        own.log().space().reserve(1, () -> {});
+        job.runRound(_ -> source);
+        assertThat(own.log().damage().ranges()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 10, true", "10, 22, true", "0, 20, false"})
     void aReplicaWithSomeOfTheRecordsIsToBeSavedBeforeADiscard(long first, long end, boolean hasSome)

@@ -118,6 +118,24 @@ class HiddenAbortsTest {
         assertThat(own.log().damage().isSound()).isTrue();
     }
 
+    @Test
+    void theIndexOfTheOldestSegmentDoesNotVouchForAHoleOfSeveral() throws IOException {
+        addSegment(transactional(0), marker(1, ControlRecordType.ABORT));
+        addSegment(transactional(2), transactional(3), marker(4, ControlRecordType.ABORT));
+        addSegment(pair(5, 5, 10));
+        for (String suffix : List.of("log", "index", "timeindex")) {
+            Files.delete(own.fixture.dir.toPath().resolve("%020d.%s".formatted(0, suffix)));
+            Files.delete(own.fixture.dir.toPath().resolve("%020d.%s".formatted(2, suffix)));
+        }
+        own.restart();
+
+        refill();
+        assertWaits(2);
+
+        LogScrubber.run(own.log(), 0, 5, bytes -> {});
+        assertKnowsAbort();
+    }
+
     private void refillAborts() throws IOException {
         addSpanning(ControlRecordType.ABORT);
         addSegment(pair(9, 5, 10));

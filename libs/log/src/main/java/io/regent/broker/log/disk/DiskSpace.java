@@ -119,6 +119,12 @@ public final class DiskSpace {
         return last;
     }
 
+    /** Whether the disk can take this many bytes without touching its reserve. */
+    public boolean hasRoomFor(long bytes) {
+        Reading now = measure();
+        return bytes <= Math.min(dir.getUsableSpace(), now.freeBytes() - now.reserveBytes());
+    }
+
     /** Counts a write, so that the readings keep up with fast writers. */
     public void appended(int bytes) {
         if (freeSpace.wrote(bytes)) {

@@ -2,7 +2,6 @@ package io.regent.broker.log.repair;
 
 import io.regent.broker.log.PartitionLog;
 import io.regent.broker.log.SegmentLease;
-import io.regent.broker.log.disk.DiskSpace;
 import io.regent.broker.log.disk.DiskTask;
 import io.regent.broker.log.files.KeptBytes;
 import io.regent.broker.log.files.LogDirNames;
@@ -85,15 +84,9 @@ final class DamagedRangeWriter {
     /** Throws unless the file can grow to this length without touching the disk's reserve. */
     void requireRoomUpTo(long length) throws IOException {
         long more = length - file.channel().size();
-        if (more > 0 && !hasRoomFor(more)) {
+        if (more > 0 && !log.space().hasRoomFor(more)) {
             throw new IOException("the disk has no room for " + more + " more bytes");
         }
-    }
-
-    /** Whether the disk can take this many bytes without touching its reserve. */
-    boolean hasRoomFor(long bytes) {
-        DiskSpace.Reading space = log.space().measure();
-        return bytes <= Math.min(log.dir().getUsableSpace(), space.freeBytes() - space.reserveBytes());
     }
 
     /** Keeps the old bytes if there is room, and prepares the file for writes up to a position. */

@@ -21,7 +21,7 @@ import org.apache.kafka.storage.internals.log.TransactionIndex;
  */
 public final class TransactionIndexReader {
     /** An entry is a version and four numbers. */
-    private static final int ENTRY_BYTES = Short.BYTES + 4 * Long.BYTES;
+    public static final int ENTRY_BYTES = Short.BYTES + 4 * Long.BYTES;
 
     /** These entries fill about one page. */
     private static final int ENTRIES_PER_READ = 120;

@@ -79,6 +79,38 @@ class MissingRangesTest {
         assertThat(own.fetch(0, 1).firstBatch().baseOffset()).isEqualTo(4);
     }
 
+    /** Removes the segments that begin at these offsets, from a log with segments at 0, 2 and 6. */
+    private List<DamagedRange> removeOfThree(long... segments) throws IOException {
+        addSegments(pair(0, 5, 10));
+        own.add(pair(2, 5, 10));
+        addSegments(pair(4, 5, 10), pair(6, 5, 10));
+        return remove(segments);
+    }
+
+    private void refillFromOffsetFour(DamagedRange range) throws IOException {
+        RangeRepair.attempt(own.log(), range, (_, _) -> pair(4, 5, 10), () -> {});
+    }
+
+    @Test
+    void aSourceMayLackTheBeginningOfARangeOnceAllEarlierOffsetsAreGivenUp() throws IOException {
+        List<DamagedRange> ranges = removeOfThree(0, 2);
+        assertThatThrownBy(() -> refillFromOffsetFour(ranges.getLast())).isInstanceOf(UnrepairableException.class);
+
+        giveUp(ranges.getFirst());
+        refillFromOffsetFour(ranges.getLast());
+
+        own.restart();
+        assertThat(own.findDamage()).isEmpty();
+        assertThat(LogFixture.values(own.log(), 0)).hasSize(4);
+    }
+
+    @Test
+    void aSourceMustHaveTheBeginningOfARangeThatFollowsRecords() throws IOException {
+        DamagedRange range = removeOfThree(2).getFirst();
+
+        assertThatThrownBy(() -> refillFromOffsetFour(range)).isInstanceOf(UnrepairableException.class);
+    }
+
     @Test
     void aRecoveryWithoutCheckpointsKeepsTheRecordsBehindGivenUpOldestSegments() throws IOException {
         addSegments(pair(0, 5, 10), pair(2, 5, 10), pair(4, 5, 10));

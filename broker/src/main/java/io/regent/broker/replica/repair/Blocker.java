@@ -8,6 +8,7 @@ import io.regent.metadata.Replicas;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /** Why a replica has not supplied a range. Of several reasons, the first one in this order decides the remedy. */
@@ -42,12 +43,14 @@ enum Blocker {
      * @param ranges those of one segment, which can be discarded only together, such as {@code orders-0:1470-1479}
      * @param found the reason for each other replica, by its broker
      */
-    static HealthFinding finding(int brokerId, Collection<String> ranges, Map<Integer, Blocker> found) {
+    static HealthFinding finding(
+            int brokerId, Collection<String> ranges, Map<Integer, Blocker> found, IntPredicate isDown) {
         Blocker first = found.values().stream().min(Blocker::compareTo).orElse(LACKING);
         List<Integer> brokers = found.keySet().stream()
                 .filter(broker -> found.get(broker) == first)
                 .sorted()
                 .toList();
+        Replicas down = Replicas.of(brokers).filter(isDown);
         String named = String.join(",", ranges);
         String discard = "regent config set --broker " + brokerId + " " + DynamicKeys.LOG_DISCARD_RANGES + "=" + named
                 + " --execute";
@@ -61,7 +64,7 @@ enum Blocker {
                         + ", and keep the old directory, which may have the last copy of other records";
             case AWAITED ->
                 "it waits for the brokers " + brokers
-                        + ", which may have the records; " + Abandonment.advice(Replicas.of(brokers))
+                        + ", which may have the records" + (down.isEmpty() ? "" : "; " + Abandonment.advice(down))
                         + "; if they never supply them, discard the records with: "
                         + discard;
             case PARTIAL ->

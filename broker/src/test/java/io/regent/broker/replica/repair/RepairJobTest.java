@@ -122,7 +122,7 @@ class RepairJobTest {
         for (int i = 0; i < rounds; i++) {
             job.runRound(all::get);
         }
-        finding = job.finding(9).map(HealthFinding::sentence);
+        finding = job.finding(9, id -> id == 1).map(HealthFinding::sentence);
     }
 
     @Test
@@ -134,7 +134,12 @@ class RepairJobTest {
         assertThat(finding).isEmpty();
 
         assertThat(lastingFinding(DAMAGED, NOT_READY))
-                .contains("waits for the brokers [1]")
+                .contains("waits for the brokers [1]", "regent abandon 1")
+                .endsWith(command);
+        assertThat(lastingFinding(NOT_READY))
+                .as("broker 0 is running")
+                .contains("waits for the brokers [0]")
+                .doesNotContain("abandon")
                 .endsWith(command);
         assertThat(lastingFinding(DAMAGED)).contains("no replica can supply").endsWith(command);
         assertThat(lastingFinding()).contains("no replica can supply").endsWith(command);

@@ -84,8 +84,7 @@ public final class GroupRequests {
                                     : Errors.NONE;
                             if (refusal == Errors.GROUP_MAX_SIZE_REACHED) {
                                 // The state machine has removed the refused member, but does not check whether the
-                                // others
-                                // were waiting only for that one (KAFKA-21362).
+                                // others were waiting only for that one (KAFKA-21362).
                                 return ShardInternals.maybeCompleteJoin(groups, request.groupId());
                             }
                             if (refusal == Errors.UNKNOWN_MEMBER_ID) {

@@ -142,7 +142,6 @@ final class UnreplicatedWrites {
             CompletableFuture<Void> replicated) {
         List<Pending> offsets = new ArrayList<>(records.size());
         for (CoordinatorRecord commit : records) {
-
             offsets.add(new Pending(firstOffset + offsets.size(), producer, commit));
         }
         offsetCount += offsets.size();

@@ -3,6 +3,7 @@ package io.regent.it.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.PeerProcess;
@@ -12,12 +13,9 @@ import io.regent.local.process.ProcessTable;
 import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,17 +27,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 class DrillIT {
 
-    private static final Pattern LONGEST_GAP = Pattern.compile("\"longestGapMs\" : ([0-9.]+)");
     private static final int LONG_SESSION_MS = 40_000;
 
     /**
-     * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that last long and measure no gap
-     * take this one. The power cuts keep the default, so that many requests are under way.
+     * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that need no such resolution take
+     * this one. The power cuts keep the default, so that many requests are under way.
      */
     private static final String LOW_RATE = "--rate=96";
-
-    /** Beside an application, the default rate would leave a slow machine no time to restart a broker. */
-    private static final String HALF_RATE = "--rate=300";
 
     /** How soon writes continue depends on the machine. */
     private static final String LONG_OUTAGE = "--expect=2m";
@@ -50,22 +44,32 @@ class DrillIT {
     /** A silent fault otherwise lasts until clients with default settings time out, after 30 seconds or more. */
     private static final String NO_APPLICATIONS = "--no-applications";
 
+    /** Each start of a broker opens all logs. The drills with applications keep the default of 50. */
+    private static final String FEW_OFFSETS_PARTITIONS = "--override=offsets.topic.num.partitions=6";
+
+    /** The system's message for a refused connection depends on the locale; {@code .ci/run} installs this one. */
+    private static final Map<String, String> GERMAN = Map.of("LC_ALL", "de_DE.UTF-8");
+
     @Test
-    void controllersKilledOneAfterTheOtherLoseAndDuplicateNothing(@TempDir Path directory) throws Exception {
+    void killedControllersAreReplacedBeforeTheirSessionsEndAndLoseNothingOnAGermanSystemToo(@TempDir Path directory)
+            throws Exception {
         Path html = directory.resolve("report.html");
         Path json = directory.resolve("figures.json");
-        // A slow machine meets this limit, but a failover that waits for the session does not.
+        // A client pings after a third of the timeout, so its session outlasts its death by the other two.
+        int limitMs = LONG_SESSION_MS * 2 / 3;
         String report = PeerProcess.regent(
+                GERMAN,
                 "drill",
-                "--expect=" + LONG_SESSION_MS * 2 / 3,
+                "--expect=" + limitMs,
                 LONG_RECOVERY,
-                HALF_RATE,
+                LOW_RATE,
                 sessionTimeout(LONG_SESSION_MS),
                 "--kills",
                 "3",
                 "--pause",
                 "1",
                 "--transactions",
+                "--override=transaction.state.log.num.partitions=6",
                 "--past=partitions=10,bytes=1MB,commits=600",
                 "--json=" + json,
                 "--html=" + html);
@@ -74,12 +78,12 @@ class DrillIT {
                 .containsPattern("Pause of commits, ms +[1-9]")
                 .containsPattern("Pause of fetches, ms +[1-9]")
                 .containsPattern("Pause of transactions, ms +[1-9]");
-        assertThat(new ObjectMapper().readTree(json.toFile()).at("/applications/0/rounds"))
-                .hasSize(3)
-                .allSatisfy(round -> {
-                    assertThat(round.get("offsetsBack").asLong()).isZero();
-                    assertThat(round.get("resumed").asBoolean()).isTrue();
-                });
+        JsonNode figures = new ObjectMapper().readTree(json.toFile());
+        assertThat(figures.findValues("longestGapMs")).isNotEmpty().allMatch(gap -> gap.doubleValue() < limitMs);
+        assertThat(figures.at("/applications/0/rounds")).hasSize(3).allSatisfy(round -> {
+            assertThat(round.get("offsetsBack").asLong()).isZero();
+            assertThat(round.get("resumed").asBoolean()).isTrue();
+        });
         assertThat(report).containsPattern("committed +[1-9]").containsPattern("aborted +[1-9]");
         assertThat(List.of(report, Files.readString(html)))
                 .allMatch(text -> text.contains("Each order was processed exactly once"));
@@ -90,7 +94,19 @@ class DrillIT {
 
     @Test
     void aKilledLeaderLosesNothingWhenDeathsAreDetectedByTheSessionOnly() throws Exception {
-        killALeader(Map.of(), "--override=regent.failure.detection=session", sessionTimeout(6_000));
+        String report = PeerProcess.regent(
+                "drill",
+                "--pause=1",
+                "--victim=leader",
+                LONG_OUTAGE,
+                LONG_RECOVERY,
+                LOW_RATE,
+                NO_APPLICATIONS,
+                FEW_OFFSETS_PARTITIONS,
+                "--override=regent.failure.detection=session",
+                sessionTimeout(6_000));
+
+        assertThat(report).contains("Nothing acknowledged was lost.").containsPattern("duplicated\\s+0");
     }
 
     @Test
@@ -107,6 +123,7 @@ class DrillIT {
                                 LOW_RATE,
                                 LONG_RECOVERY,
                                 NO_APPLICATIONS,
+                                FEW_OFFSETS_PARTITIONS,
                                 "--plan=" + plan,
                                 "--json=" + json,
                                 "--html=" + html),
@@ -124,33 +141,22 @@ class DrillIT {
                         .doesNotContain("LoginModule"));
     }
 
-    /** The system's message for a refused connection depends on the locale; {@code .ci/run} installs this one. */
-    @Test
-    void aDeathIsDetectedLongBeforeTheSessionEndsOnAGermanSystemToo(@TempDir Path directory) throws Exception {
-        Path json = directory.resolve("figures.json");
-        killALeader(Map.of("LC_ALL", "de_DE.UTF-8"), sessionTimeout(LONG_SESSION_MS), "--json=" + json);
-        Matcher longestGap = LONGEST_GAP.matcher(Files.readString(json));
-        assertThat(longestGap.find()).isTrue();
-        // A client pings after a third of the timeout, so its session outlasts its death by the other two.
-        assertThat(Double.parseDouble(longestGap.group(1))).isLessThan(LONG_SESSION_MS * 2 / 3.0);
-    }
-
-    /** Faults share a drill if they need the same kind of cluster. */
+    /** Faults share a drill, because the start of a cluster costs several times as much as a fault. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "stop restart hang session znode",
-                "cut cut-zookeeper",
-                "zookeeper host",
-                "reassign disk",
-                "stall"
-            })
+    @ValueSource(strings = {"stop restart hang session znode cut cut-zookeeper", "zookeeper host reassign disk"})
     void theClusterHealsFromEachFaultAndLosesNothing(String faults, @TempDir Path directory) throws Exception {
         List<String> lines = List.of(faults.split(" "));
         Path plan = Files.write(directory.resolve("faults.drill"), lines);
 
         String report = PeerProcess.regent(
-                "drill", "--plan=" + plan, "--pause=1", LONG_OUTAGE, LONG_RECOVERY, LOW_RATE, NO_APPLICATIONS);
+                "drill",
+                "--plan=" + plan,
+                "--pause=1",
+                LONG_OUTAGE,
+                LONG_RECOVERY,
+                LOW_RATE,
+                NO_APPLICATIONS,
+                FEW_OFFSETS_PARTITIONS);
 
         assertThat(report)
                 .contains(lines.stream().map(fault -> fault + ": as expected").toList())
@@ -233,14 +239,23 @@ class DrillIT {
         assertThat(Files.readString(html)).contains("Measured rate");
     }
 
+    /** These faults share a drill, because both need nodes with an agent, which start slowly. */
     @Test
-    void singleAndStaggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory) throws Exception {
+    void aStalledDiskAndSingleAndStaggeredPowerCutsLoseNothingWhileReplicasAreWhole(@TempDir Path directory)
+            throws Exception {
         Path plan = Files.writeString(
-                directory.resolve("power.drill"), "power --expect 2m\npower --victims 3 --stagger 500 --damaged 1");
+                directory.resolve("power.drill"),
+                "stall --expect 2m\npower --expect 2m\npower --victims 3 --stagger 500 --damaged 1");
 
         assertThat(PeerProcess.regent(
-                        "drill", "--plan=" + plan, "--pause=1", LONG_RECOVERY, NO_APPLICATIONS, sessionTimeout(6_000)))
-                .contains("500 ms apart", "tails lost", "Nothing acknowledged was lost.")
+                        "drill",
+                        "--plan=" + plan,
+                        "--pause=1",
+                        LONG_RECOVERY,
+                        NO_APPLICATIONS,
+                        FEW_OFFSETS_PARTITIONS,
+                        sessionTimeout(6_000)))
+                .contains("stall: as expected", "500 ms apart", "tails lost", "Nothing acknowledged was lost.")
                 .containsPattern("duplicated\\s+0");
     }
 
@@ -308,7 +323,8 @@ class DrillIT {
                 "--fault=hang",
                 "--pause=0",
                 LOW_RATE,
-                NO_APPLICATIONS);
+                NO_APPLICATIONS,
+                FEW_OFFSETS_PARTITIONS);
         Process drill = new ProcessBuilder(command).redirectErrorStream(true).start();
         List<NodeProcess> nodes;
         try (BufferedReader output = drill.inputReader()) {
@@ -351,15 +367,6 @@ class DrillIT {
 
     private static String sessionTimeout(int timeoutMs) {
         return "--override=zookeeper.session.timeout.ms=" + timeoutMs;
-    }
-
-    private static void killALeader(Map<String, String> environment, String... options) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of(
-                "drill", "--pause=1", "--victim=leader", LONG_OUTAGE, LONG_RECOVERY, LOW_RATE, NO_APPLICATIONS));
-        arguments.addAll(List.of(options));
-        String report = PeerProcess.regent(environment, arguments.toArray(String[]::new));
-        assertThat(report).contains("Nothing acknowledged was lost.");
-        assertThat(report).containsPattern("duplicated\\s+0");
     }
 
     @Test

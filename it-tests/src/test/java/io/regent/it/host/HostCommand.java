@@ -48,7 +48,7 @@ record HostCommand(List<String> jvm, Class<? extends HostedNode> kind) {
             return false;
         }
         List<String> special = command.subList(1, command.indexOf("-cp")).stream()
-                .filter(option -> !option.startsWith("-X") || option.startsWith("-XX:ArchiveClassesAtExit"))
+                .filter(option -> !option.startsWith("-X") || option.startsWith("-XX:AOTMode=record"))
                 .toList();
         return special.size() == 1 && special.getFirst().startsWith(KAFKAS_LOGGING);
     }

@@ -51,7 +51,6 @@ class ConformanceIT {
                     "offsets.topic.num.partitions", "1",
                     "transaction.state.log.num.partitions", "1",
                     "replica.fetch.backoff.ms", "20",
-                    "replica.fetch.wait.max.ms", "100",
                     "log.cleaner.dedupe.buffer.size", "2097152",
                     "log.retention.ms", "-1",
                     "offsets.commit.timeout.ms", "60000",

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,11 @@ class HandoverOnKafkaIT {
             regent.start();
             await().atMost(ItCluster.TIMEOUT)
                     .until(
-                            () -> cluster.admin().describeCluster().controller().get(),
+                            () -> {
+                                try (Admin admin = cluster.admin()) {
+                                    return admin.describeCluster().controller().get();
+                                }
+                            },
                             node -> node != null && node.id() == ControllerNode.ID);
 
             for (int broker : List.of(3, 2)) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.regent.admin.check.EnsembleTimes;
 import io.regent.admin.connect.ActiveController;
+import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
@@ -74,8 +75,10 @@ class MovedSessionIT {
      * server answers such a write of a moved session by closing the connection, so no multi would be refused.
      */
     private static void awaitLastSingleWrite(ItCluster cluster) {
-        await().atMost(ItCluster.TIMEOUT)
-                .until(() -> cluster.zooKeeper().curator().checkExists().forPath(SilenceDayZnode.PARENT) != null);
+        try (ZooKeeperView view = cluster.zooKeeper()) {
+            await().atMost(ItCluster.TIMEOUT)
+                    .until(() -> view.curator().checkExists().forPath(SilenceDayZnode.PARENT) != null);
+        }
     }
 
     /** Makes the broker try the late server, give it up and return, before that server gets the attempt. */

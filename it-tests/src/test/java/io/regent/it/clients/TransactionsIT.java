@@ -40,7 +40,7 @@ class TransactionsIT {
             ItCluster nodes = cluster.nodes();
             nodes.create(new NewTopic(TOPIC, PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2")));
             nodes.create(new NewTopic("held", PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2")));
-            try (TransactionalLoad load = new TransactionalLoad(nodes.bootstrap(), TOPIC, PARTITIONS)) {
+            try (TransactionalLoad load = TransactionalLoad.inLongTransactions(nodes.bootstrap(), TOPIC, PARTITIONS)) {
                 load.awaitMore(20);
                 for (int broker = 1; broker <= 3; broker++) {
                     launcher.regent(broker);

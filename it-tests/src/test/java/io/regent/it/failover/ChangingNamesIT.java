@@ -201,7 +201,7 @@ class ChangingNamesIT {
     /** Creates a topic, and returns once it has taken writes. */
     private static AckedLoad load(String topic, List<List<Integer>> replicas) throws Exception {
         cluster.create(ItCluster.placed(topic, replicas).configs(Map.of("min.insync.replicas", "2")));
-        AckedLoad load = new AckedLoad(cluster.bootstrap(), topic);
+        AckedLoad load = AckedLoad.inLargeBursts(cluster, topic);
         load.awaitMore(100);
         return load;
     }

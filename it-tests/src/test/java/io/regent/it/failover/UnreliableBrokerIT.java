@@ -69,7 +69,7 @@ class UnreliableBrokerIT {
         if (bothWays) {
             cut.add(PROXIES.between(leader, follower));
         }
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
             load.awaitMore(500);
             long sinceNanos = System.nanoTime();
             cut.forEach(TcpProxy::stall);
@@ -99,7 +99,7 @@ class UnreliableBrokerIT {
         int leader = brokers.get(0);
         int flapping = brokers.get(1);
         String topic = create("flapping", leader, flapping, brokers.get(2));
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
             load.awaitMore(500);
             hang(flapping, leader, topic);
             hang(flapping, leader, topic);

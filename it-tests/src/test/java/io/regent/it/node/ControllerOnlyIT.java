@@ -40,7 +40,7 @@ class ControllerOnlyIT {
         cluster = ItCluster.start(2, Map.of());
         controllerNode = new ControllerNode(cluster, dir, ItCluster.SHORT_SESSION);
         createTopic(TOPIC);
-        load = new AckedLoad(cluster.bootstrap(), TOPIC);
+        load = AckedLoad.inLargeBursts(cluster, TOPIC);
         load.awaitMore(100);
     }
 

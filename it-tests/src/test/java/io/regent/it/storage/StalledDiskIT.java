@@ -193,7 +193,7 @@ class StalledDiskIT {
         List<String> leaders = cluster.leadersOf(bulk);
         String options = "--topic " + bulk + " --num-records 2000000000 --record-size 1000 --throughput -1"
                 + " --producer-props acks=all batch.size=262144 bootstrap.servers=" + cluster.bootstrap();
-        try (AckedLoad acked = new AckedLoad(cluster.bootstrap(), topic);
+        try (AckedLoad acked = AckedLoad.inLargeBursts(cluster, topic);
                 RunningPeer load = new RunningPeer(
                         directory.resolve(topic + ".log"),
                         "kafka-3.9",
@@ -222,7 +222,7 @@ class StalledDiskIT {
     void leadersStayWhenMostBrokersStallTogether() throws Exception {
         String topic = create("together", Map.of());
         List<String> leaders = cluster.leadersOf(topic);
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
             for (List<Integer> stalled : List.of(List.of(1, 2), BROKERS)) {
                 load.awaitMore(100);
                 disks.stall(stalled.stream().map(StalledDiskIT::dataOf).toArray(Path[]::new));
@@ -248,7 +248,7 @@ class StalledDiskIT {
     void writesResumeAndNothingIsLostWhenTwoBrokersStallInTurn() throws Exception {
         String topic = create("in-turn", Map.of());
         ActiveController controller = cluster.controller();
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
             load.awaitMore(500);
             stallAndRestore(controller.brokerId(), topic, load);
             assertThat(cluster.controller().epoch()).isGreaterThan(controller.epoch());
@@ -319,7 +319,7 @@ class StalledDiskIT {
                             .toList())
                     .allSatisfy(sent -> assertThat(sent).succeedsWithin(RESUMED_WITHIN));
         }
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
             load.awaitMore(100);
             disks.restore(dataOf(leader));
             cluster.awaitIsr(topic, BROKERS.size());
@@ -341,7 +341,7 @@ class StalledDiskIT {
         cluster.configure(1, "regent.failure.disk.stall.timeout.ms=0");
         cluster.restore();
         String topic = create("off", Map.of());
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), topic)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, topic)) {
             load.awaitMore(100);
             List<String> leaders = cluster.leadersOf(topic);
             disks.stall(dataOf(1));

@@ -80,7 +80,7 @@ class EnsembleNameIT {
         cluster.create(
                 ItCluster.placed(TOPIC, List.of(brokers.reversed())).configs(Map.of("min.insync.replicas", "2")));
         List<Long> epochs = epochsOf(cluster, survivors);
-        try (AckedLoad load = new AckedLoad(cluster.bootstrap(), TOPIC)) {
+        try (AckedLoad load = AckedLoad.inLargeBursts(cluster, TOPIC)) {
             load.awaitMore(1_000);
             long sinceNanos = System.nanoTime();
             ensemble.signal(server, Signal.STOP);

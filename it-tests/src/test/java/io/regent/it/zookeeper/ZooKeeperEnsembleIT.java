@@ -56,7 +56,7 @@ class ZooKeeperEnsembleIT {
                 3,
                 Map.of("zookeeper.session.timeout.ms", Integer.toString(SESSION_TIMEOUT_MS)));
         cluster.create(new NewTopic(TOPIC, 6, (short) 3).configs(Map.of("min.insync.replicas", "2")));
-        load = new AckedLoad(cluster.bootstrap(), TOPIC);
+        load = AckedLoad.inLargeBursts(cluster, TOPIC);
     }
 
     @AfterAll
@@ -134,6 +134,7 @@ class ZooKeeperEnsembleIT {
         try {
             Awaitility.await("the controller and all registrations stay")
                     .during(OUTAGE)
+                    .pollInterval(Duration.ofSeconds(1))
                     .atMost(OUTAGE.plus(ItCluster.TIMEOUT))
                     .until(() -> cluster.controller().equals(controller)
                             && registrations().equals(registrations));

@@ -66,8 +66,7 @@
     <format>check</format>
 
     <kafka.version>3.9.2</kafka.version>
-    <!-- ZooKeeper 3.10 has changed the TLS classes that the module zk-client uses. -->
-    <zookeeper.version>3.9.7</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <curator.version>5.9.0</curator.version>
     <!-- Netty 4.2.22 closes a connection at a reset, before its last requests are handled: see PeerCloseTest. -->
     <netty.version>4.2.21.Final</netty.version>
@@ -296,10 +295,10 @@
         <artifactId>zookeeper</artifactId>
         <version>${zookeeper.version}</version>
         <exclusions>
-          <!-- It brings the TLS natives of every platform; the broker names those for Linux. -->
+          <!-- Only one of its own host providers needs it, and Regent always supplies another. -->
           <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-tcnative-boringssl-static</artifactId>
+            <groupId>dnsjava</groupId>
+            <artifactId>dnsjava</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

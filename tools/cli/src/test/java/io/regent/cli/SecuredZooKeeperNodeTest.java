@@ -9,12 +9,14 @@ import io.regent.admin.connect.ActiveController;
 import io.regent.admin.connect.ZooKeeperProbe;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.local.LocalAuthority;
+import io.regent.local.LocalAuthority.Validity;
 import io.regent.testing.ChildJvm;
 import io.regent.testing.TestPorts;
 import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.cluster.ClusterSearch;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +45,9 @@ class SecuredZooKeeperNodeTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private static Path keyStore;
+    /** Its certificate lists the host's name, but not the address. */
+    private static Path quorumKeyStore;
+
     private static Path trustStore;
 
     @TempDir
@@ -54,6 +59,10 @@ class SecuredZooKeeperNodeTest {
     static void makeStores(@TempDir Path stores) throws IOException {
         LocalAuthority authority = LocalAuthority.in(stores, PASSWORD);
         keyStore = authority.issue("CN=zookeeper").writeKeyStore(stores.resolve("keys.p12"), "PKCS12", PASSWORD);
+        String name = InetAddress.getByName(HOST).getHostName();
+        quorumKeyStore = authority
+                .issue("CN=zookeeper", "dns:" + name, Validity.TEN_YEARS)
+                .writeKeyStore(stores.resolve("quorum.p12"), "PKCS12", PASSWORD);
         trustStore = authority.writeTrustStore(stores.resolve("trust.p12"), "PKCS12", PASSWORD);
     }
 
@@ -87,14 +96,14 @@ class SecuredZooKeeperNodeTest {
     }
 
     @Test
-    void anEnsembleFormsOverTlsAndTakesLoginsFromAJaasFile() throws Exception {
+    void anEnsembleFormsOverTlsWithoutAddressesInItsCertificatesAndTakesLoginsFromAJaasFile() throws Exception {
         Path jaas = Files.writeString(dir.resolve("jaas.conf"), "Server { " + USERS + " };");
         List<Integer> ports = List.of(TestPorts.next(), TestPorts.next());
         String[] keys = {
             "initLimit=30",
             "syncLimit=15",
             "sslQuorum=true",
-            stores("ssl.quorum."),
+            stores("ssl.quorum.", quorumKeyStore),
             "java.security.auth.login.config=" + jaas,
             "server.1=" + HOST + ":" + TestPorts.next() + ":" + TestPorts.next(),
             "server.2=" + HOST + ":" + TestPorts.next() + ":" + TestPorts.next()
@@ -126,10 +135,10 @@ class SecuredZooKeeperNodeTest {
                 DIGEST + "username=\"kafka\" password=\"" + password + "\";"));
     }
 
-    private static String stores(String prefix) {
+    private static String stores(String prefix, Path keys) {
         return String.join(
                 "\n",
-                prefix + "keyStore.location=" + keyStore,
+                prefix + "keyStore.location=" + keys,
                 prefix + "keyStore.password=" + PASSWORD,
                 prefix + "trustStore.location=" + trustStore,
                 prefix + "trustStore.password=" + PASSWORD);
@@ -145,7 +154,7 @@ class SecuredZooKeeperNodeTest {
                 "secureClientPortAddress=" + HOST,
                 "secureClientPort=" + port,
                 "ssl.clientAuth=none",
-                stores("ssl.")));
+                stores("ssl.", keyStore)));
         Path file = Files.write(dir.resolve(id + ".properties"), lines);
         Path log = dir.resolve(id + ".log");
         servers.add(new ProcessBuilder(ChildJvm.command(

@@ -28,6 +28,7 @@ public final class ClientConfig extends ZKClientConfig {
             JGSS_NATIVE,
             ZK_SASL_CLIENT_USERNAME,
             ZK_SASL_CLIENT_CANONICALIZE_HOSTNAME,
+            ZK_SASL_CLIENT_ALLOW_REVERSE_DNS,
             ZOOKEEPER_SERVER_REALM);
 
     private final ZkSecurity security;
@@ -46,7 +47,7 @@ public final class ClientConfig extends ZKClientConfig {
         // ZooKeeper's client limits the versions of TLS by the list of enabled protocols only.
         config.setProperty(ZkTls.PROTOCOL_PROPERTY, "TLS");
         try (ClientX509Util stores = new ClientX509Util()) {
-            return stores.createSSLContextAndOptionsFromConfig(config).getSSLContext();
+            return stores.createSSLContextAndOptionsFromConfig(config).getClientSSLContext();
         } catch (X509Exception e) {
             throw new SSLException(e.getMessage(), e);
         }

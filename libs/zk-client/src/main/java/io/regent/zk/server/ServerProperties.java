@@ -71,6 +71,8 @@ final class ServerProperties {
         }
         if (properties.isTrue("sslQuorum") || properties.isTrue("portUnification")) {
             properties.checkStores("ssl.quorum.", "TLS between the servers");
+            // A server knows only the address of a peer that connects, and many certificates list only host names.
+            properties.setUnlessGiven("ssl.quorum.allowReverseDnsLookup", "true");
         }
         return properties.result;
     }

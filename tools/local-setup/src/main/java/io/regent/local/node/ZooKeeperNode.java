@@ -59,7 +59,7 @@ public final class ZooKeeperNode implements Runnable {
                     config.getDataDir(),
                     config.getDataLogDir(),
                     config.getSnapRetainCount(),
-                    config.getPurgeInterval());
+                    config.getPurgeIntervalInMs());
             cleanup.start();
             if (config.isDistributed()) {
                 runInEnsemble();

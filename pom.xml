@@ -53,7 +53,7 @@
 
   <properties>
     <!-- The version of all modules. -->
-    <revision>1.3.0</revision>
+    <revision>1.4.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The time of all files in archives: the same sources make the same package. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

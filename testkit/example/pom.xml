@@ -20,7 +20,7 @@
     <dependency>
       <groupId>io.regent</groupId>
       <artifactId>testkit</artifactId>
-      <version>1.3.0</version>
+      <version>1.4.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

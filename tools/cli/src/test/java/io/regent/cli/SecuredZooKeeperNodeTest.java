@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.InetAddresses;
 import io.regent.admin.common.CommandFailure;
 import io.regent.admin.connect.ActiveController;
 import io.regent.admin.connect.ZooKeeperProbe;
@@ -16,7 +17,6 @@ import io.regent.zk.client.ZkSecurity;
 import io.regent.zk.client.ZkSettings;
 import io.regent.zk.cluster.ClusterSearch;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +59,7 @@ class SecuredZooKeeperNodeTest {
     static void makeStores(@TempDir Path stores) throws IOException {
         LocalAuthority authority = LocalAuthority.in(stores, PASSWORD);
         keyStore = authority.issue("CN=zookeeper").writeKeyStore(stores.resolve("keys.p12"), "PKCS12", PASSWORD);
-        String name = InetAddress.getByName(HOST).getHostName();
+        String name = InetAddresses.forString(HOST).getHostName();
         quorumKeyStore = authority
                 .issue("CN=zookeeper", "dns:" + name, Validity.TEN_YEARS)
                 .writeKeyStore(stores.resolve("quorum.p12"), "PKCS12", PASSWORD);

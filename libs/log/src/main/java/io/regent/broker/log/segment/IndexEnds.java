@@ -35,6 +35,14 @@ public record IndexEnds(Optional<OffsetPosition> position, Optional<TimestampOff
         return of(LogFileUtils.offsetIndexFile(dir, base), LogFileUtils.timeIndexFile(dir, base), base);
     }
 
+    /** Reads the indexes of a segment whose files are marked as deleted. */
+    public static IndexEnds ofDeleted(File dir, long base) throws IOException {
+        return of(
+                LogFileUtils.offsetIndexFile(dir, base, LogFileUtils.DELETED_FILE_SUFFIX),
+                LogFileUtils.timeIndexFile(dir, base, LogFileUtils.DELETED_FILE_SUFFIX),
+                base);
+    }
+
     /** Takes the entries from the mapped indexes, for a segment whose files may be renamed meanwhile. */
     public static IndexEnds mapped(LogSegment segment) throws IOException {
         OffsetIndex offsets = segment.offsetIndex();

@@ -213,6 +213,22 @@ class HoleDetectorTest {
         assertThat(rangesAfterStart(DELETE, CLEAN)).isEmpty();
     }
 
+    /** The log start lies inside a segment after DeleteRecords, and on a follower that rolls at other offsets. */
+    @ParameterizedTest
+    @CsvSource({"2, ''", "4, 4-7"})
+    void afterACrashADeletedSegmentExplainsTheHoleOnlyIfItReachesTheLogStart(long start, String missing)
+            throws IOException {
+        write(0, 2);
+        for (File file : fixture.dir.listFiles()) {
+            Files.move(file.toPath(), Path.of(file + ".deleted"));
+        }
+        write(missing.isEmpty() ? 4 : 8);
+        MetadataFiles.writeEpochs(fixture.dir, List.of(new EpochEntry(5, start)));
+
+        assertThat(String.join(",", rangesAfterStart(DELETE, new LogLoader.Checkpoints(false, 0, 4))))
+                .isEqualTo(missing);
+    }
+
     @ParameterizedTest
     @CsvSource({"compact, true, 0", "compact, false, 0", "'compact,delete', true, 0", "delete, false, 2"})
     void whatAFinishedCleaningOrDeletionHasLeftExplainsNoHole(String policy, boolean isClean, long start)

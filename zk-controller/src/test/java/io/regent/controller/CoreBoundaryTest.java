@@ -11,8 +11,6 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.regent.testing.MainClasses;
-import java.util.Random;
-import java.util.UUID;
 
 /** The core depends on values only: no IO, threads, time or logger. */
 @AnalyzeClasses(packages = "io.regent.controller", importOptions = MainClasses.class)
@@ -55,7 +53,7 @@ class CoreBoundaryTest {
             .resideInAPackage(CORE)
             .should()
             .dependOnClassesThat()
-            .belongToAnyOf(Thread.class, ThreadLocal.class, Random.class, UUID.class)
+            .haveNameMatching("java[.](lang[.](Thread|ThreadLocal)|util[.](Random|UUID))([$].+)?")
             .orShould()
             .dependOnClassesThat()
             .haveFullyQualifiedName("java.util.Timer")

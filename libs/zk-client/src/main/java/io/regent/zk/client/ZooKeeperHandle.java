@@ -282,7 +282,18 @@ final class ZooKeeperHandle implements ZkHandle {
         CompletableFuture<Void> future = timedCall();
         // Removing a single watcher only has an effect in the client: the server would continue to send events.
         zooKeeper.removeAllWatches(
-                path, WatcherType.Any, false, (rc, p, ctx) -> settle(future, rc, path, () -> null), null);
+                path,
+                WatcherType.Any,
+                false,
+                (rc, p, ctx) -> {
+                    // Below a chroot, the client of ZooKeeper 3.10.0 reports this although the server has removed them.
+                    if (rc == Code.NOWATCHER.intValue()) {
+                        complete(future, null);
+                    } else {
+                        settle(future, rc, path, () -> null);
+                    }
+                },
+                null);
         return future;
     }
 

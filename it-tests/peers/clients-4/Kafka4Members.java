@@ -1,27 +1,19 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
-import java.lang.reflect.Field;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.KafkaClient;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
-import org.apache.kafka.clients.consumer.internals.AsyncKafkaConsumer;
-import org.apache.kafka.clients.consumer.internals.StreamsRebalanceData;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -46,9 +38,6 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
      * The pause after an empty poll. While brokers are away, a poll of the consumer protocol keeps two threads busy.
      */
     private static final Duration IDLE_PAUSE = Duration.ofMillis(120);
-
-    /** The least time for which a consumer's network thread waits, unless an event or a socket wakes it. */
-    private static final long MIN_NETWORK_WAIT_MS = 20;
 
     private final String group;
     private final String name;
@@ -106,9 +95,6 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
         settings.put("auto.offset.reset", "earliest");
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
                 var producer = settings.containsKey("transactional.id") ? transactionalProducer() : null) {
-            if (valueOf(consumer, "delegate") instanceof AsyncKafkaConsumer<?, ?> ofNewProtocol) {
-                stopSpinning(ofNewProtocol);
-            }
             if (topic.startsWith("^")) {
                 consumer.subscribe(new SubscriptionPattern(topic), this);
             } else {
@@ -156,46 +142,6 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
             recovery.run();
             return ConsumerRecords.empty();
         }
-    }
-
-    /**
-     * While a member of the consumer or streams protocol (Kafka 4.3.1) has no coordinator, its network thread polls its
-     * sockets without waiting, and keeps a core busy. No setting changes that, so this replaces the thread's client.
-     */
-    private static void stopSpinning(AsyncKafkaConsumer<?, ?> consumer) {
-        Object thread = valueOf(valueOf(consumer, "applicationEventHandler"), "networkThread");
-        Object network = valueOf(thread, "networkClientDelegate");
-        Object client = valueOf(network, "client");
-        InvocationHandler waiting = (_, method, arguments) -> {
-            if (method.getName().equals("poll")) {
-                arguments[0] = Math.max((long) arguments[0], MIN_NETWORK_WAIT_MS);
-            }
-            try {
-                return method.invoke(client, arguments);
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        };
-        Class<?>[] types = {KafkaClient.class};
-        try {
-            field(network, "client").set(network, Proxy.newProxyInstance(types[0].getClassLoader(), types, waiting));
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("the client has changed", e);
-        }
-    }
-
-    private static Object valueOf(Object owner, String name) {
-        try {
-            return field(owner, name).get(owner);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("the client has changed", e);
-        }
-    }
-
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 
     /** Repeats no record, because a member commits all that it has read before it polls again. */
@@ -279,24 +225,8 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
                 "1");
 
         @Override
-        public void wrapConsumer(
-                AsyncKafkaConsumer<byte[], byte[]> consumer,
-                Map<String, Object> config,
-                Optional<StreamsRebalanceData> rebalanceData) {
-            super.wrapConsumer(consumer, config, rebalanceData);
-            stopSpinning(consumer);
-        }
-
-        @Override
         public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
-            if (timeout.compareTo(POLL) <= 0) {
-                return pollOrRecover(delegate, timeout, () -> {});
-            }
-            ConsumerRecords<byte[], byte[]> records = pollOrRecover(delegate, POLL, () -> {});
-            if (records.isEmpty()) {
-                LockSupport.parkNanos(IDLE_PAUSE.toNanos());
-            }
-            return records;
+            return pollOrRecover(delegate, timeout, () -> {});
         }
     }
 

@@ -18,7 +18,7 @@ final class OwnZooKeeper implements AutoCloseable {
 
     private static final int TICK_MS = 2_000;
     private static final int KEPT_SNAPSHOTS = 3;
-    private static final int PURGE_INTERVAL_HOURS = 1;
+    private static final int PURGE_INTERVAL_MS = 3_600_000;
 
     private final InProcessServer server;
     private volatile boolean hasFailed;
@@ -46,7 +46,7 @@ final class OwnZooKeeper implements AutoCloseable {
         try {
             File data = Files.createDirectories(place.data()).toFile();
             InProcessServer server = InProcessServer.start(place.address(), place.data(), TICK_MS, Map.of());
-            new DatadirCleanupManager(data, data, KEPT_SNAPSHOTS, PURGE_INTERVAL_HOURS).start();
+            new DatadirCleanupManager(data, data, KEPT_SNAPSHOTS, PURGE_INTERVAL_MS).start();
             OwnZooKeeper started = new OwnZooKeeper(server);
             // After a failed snapshot ZooKeeper would end the JVM with an exit code of its own.
             ServiceUtils.setSystemExitProcedure(code -> started.hasFailed = true);

@@ -295,7 +295,7 @@
         <artifactId>zookeeper</artifactId>
         <version>${zookeeper.version}</version>
         <exclusions>
-          <!-- Only one of its own host providers needs it, and Regent always supplies another. -->
+          <!-- Only ZooKeeper's provider of hosts from DNS SRV records needs dnsjava, and Regent supplies its own provider. -->
           <exclusion>
             <groupId>dnsjava</groupId>
             <artifactId>dnsjava</artifactId>

@@ -149,6 +149,16 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         }
     }
 
+    /** Writes the pending list now, unless it only adds epochs. A full disk postpones the write. */
+    void flushIfShortened() {
+        synchronized (this) {
+            if (pending == null || beginsWith(pending, stored)) {
+                return;
+            }
+        }
+        flushUnlessOffline();
+    }
+
     private void flushUnlessOffline() {
         if (!environment.isOffline(logDir)) {
             environment.onDisk(

@@ -16,8 +16,8 @@ import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 
 /**
- * A log's leader epochs and where each began, kept in memory and written in the background. Any thread may call it. The
- * only method that waits for the disk is {@link #flushPending}.
+ * A log's leader epochs and where each began, kept in memory and written in the background. Any thread may call it.
+ * Only {@link #flushPending} and {@link #flushIfShortened} wait for the disk.
  *
  * <p>An epoch without records is never written to the checkpoint, since Kafka and Regent both discard it when they open
  * the log. A former leader forgets such an epoch before it fetches. An idle partition thus changes its role without a
@@ -140,6 +140,11 @@ final class LogEpochs extends LeaderEpochFileCache {
      */
     boolean flushPending() {
         return checkpoint.flushPending();
+    }
+
+    /** See {@link EpochCheckpoint#flushIfShortened}. */
+    void flushIfShortened() {
+        checkpoint.flushIfShortened();
     }
 
     /** Records that the file was flushed, although the log was not closed cleanly. */

@@ -42,10 +42,12 @@ public final class SegmentFiles {
 
     private final LogEnvironment environment;
     private final LogSegments segments;
+    private final LogEpochs epochs;
 
-    SegmentFiles(LogEnvironment environment, LogSegments segments) {
+    SegmentFiles(LogEnvironment environment, LogSegments segments, LogEpochs epochs) {
         this.environment = environment;
         this.segments = segments;
+        this.epochs = epochs;
     }
 
     /** @param sourceBytes the size of the segments whose batches will be copied into the new segment */
@@ -67,7 +69,20 @@ public final class SegmentFiles {
         List<LogSegment> files = List.copyOf(toDelete);
         markDeleted(files);
         if (!files.isEmpty()) {
-            environment.removeLater("delete-file", logDir, () -> remove(files, logDir), delayMs);
+            environment.removeLater("delete-file", logDir, () -> removeAfterEpochs(files, logDir), delayMs);
+        }
+    }
+
+    /**
+     * Writes a raised first epoch, and then removes the files. If neither showed that the log start has risen, a start
+     * after a crash would take the deleted offsets for a hole.
+     */
+    private void removeAfterEpochs(List<LogSegment> files, String logDir) {
+        try {
+            epochs.flushIfShortened();
+        } finally {
+            // A write may fail for lack of the file descriptors that the removal frees.
+            remove(files, logDir);
         }
     }
 

@@ -46,8 +46,8 @@ public final class UnopenedLog {
         this.storedEpochs = MetadataFiles.readEpochs(listing);
         this.topicPartition = LogDirNames.parse(dir);
         this.segments = new LogSegments(topicPartition);
-        this.files = new SegmentFiles(environment, segments);
         this.epochs = new LogEpochs(topicPartition, new EpochCheckpoint(dir, storedEpochs, environment, isClean));
+        this.files = new SegmentFiles(environment, segments, epochs);
         this.producers = new ProducerRecovery(this, logStartOffset);
     }
 
@@ -130,7 +130,7 @@ public final class UnopenedLog {
     public PartitionLog open(LoadedLog loaded, List<Long> damaged, boolean lacksAbort) throws IOException {
         ProducerStates state = LogEnvironment.readingFiles(() -> producers.loadAt(
                 loaded.logStartOffset(), loaded.end().messageOffset, loaded.isClean(), loaded.isRebuilt()));
-        SegmentStore store = new SegmentStore(dir, config, segments, environment, loaded);
+        SegmentStore store = new SegmentStore(dir, config, segments, files, environment, loaded);
         PartitionLog log = new PartitionLog(environment, store, epochs, state, loaded, storedTopicId);
         log.tombstones().load(listing);
         log.outdatedBytes().load(listing);

@@ -3,6 +3,7 @@ package io.regent.broker.log;
 import static io.regent.broker.log.LogFixture.EPOCH;
 import static io.regent.broker.log.LogFixture.append;
 import static io.regent.broker.log.LogFixture.config;
+import static io.regent.broker.log.LogFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.record.MemoryRecords;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.apache.kafka.storage.internals.log.LogStartOffsetIncrementReason;
@@ -139,6 +142,45 @@ class EpochCheckpointTest {
         assertThat(second).hasContent(RAISED);
         fixture.scheduler.advance(PacedWrites.PAUSE_MS);
         assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 1));
+    }
+
+    @Test
+    void aKillJustAfterRetentionHasRemovedItsFilesLeavesNoHole() {
+        log.updateConfig(config("file.delete.delay.ms", "0"));
+        retireTheFirstSegment();
+
+        fixture.scheduler.advance(0);
+        assertThat(fixture.dir.list()).noneMatch(name -> name.endsWith(".log.deleted"));
+        log.closeHandlers();
+        log = fixture.open(config(), new LogLoader.Checkpoints(false, 0, 2));
+
+        assertThat(log.damage().ranges()).isEmpty();
+        assertThat(log.logStartOffset()).isEqualTo(1);
+    }
+
+    @Test
+    void removingFilesWritesNoEpochsIfTheLogStartIsOnDisk() throws IOException {
+        retireTheFirstSegment();
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        log.assignEpochStartOffset(EPOCH + 1, 2);
+        log.appendAsFollower(MemoryRecords.withRecords(2, Compression.NONE, EPOCH + 1, record("k", "3")), EPOCH + 1);
+
+        fixture.scheduler.advance(config().fileDeleteDelayMs);
+
+        assertThat(fixture.dir.list()).noneMatch(name -> name.endsWith(".log.deleted"));
+        assertThat(onDisk()).containsExactly(new EpochEntry(EPOCH, 1));
+    }
+
+    private void retireTheFirstSegment() {
+        append(log, "1");
+        LogFixture.roll(log);
+        append(log, "2");
+        log.flush();
+        // The flush that follows a roll would write the epochs too.
+        fixture.scheduler.advance(EpochCheckpoint.DELAY_MS);
+        log.updateHighWatermark(2);
+        log.maybeIncrementLogStartOffset(1, LogStartOffsetIncrementReason.ClientRecordDeletion);
+        assertThat(log.deleteOldSegments()).isEqualTo(1);
     }
 
     @Test

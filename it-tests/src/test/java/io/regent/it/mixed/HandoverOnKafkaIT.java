@@ -3,14 +3,15 @@ package io.regent.it.mixed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.regent.admin.connect.BrokerProbe;
 import io.regent.it.fixtures.ControllerNode;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.it.fixtures.MixedLauncher;
+import io.regent.local.cluster.NodeName;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,14 +34,14 @@ class HandoverOnKafkaIT {
             cluster.create(ItCluster.placed("wide", Collections.nCopies(130, List.of(3, 2, 1))));
             cluster.awaitIsr("wide", 3);
             regent.start();
-            await().atMost(ItCluster.TIMEOUT)
-                    .until(
-                            () -> {
-                                try (Admin admin = cluster.admin()) {
-                                    return admin.describeCluster().controller().get();
-                                }
-                            },
-                            node -> node != null && node.id() == ControllerNode.ID);
+            // A broker sends its only request for the shutdown to the controller in its own metadata.
+            for (int broker : List.of(1, 2, 3)) {
+                try (BrokerProbe probe = cluster.probe(NodeName.broker(broker))) {
+                    await("broker " + broker + " knows the new controller")
+                            .atMost(ItCluster.TIMEOUT)
+                            .until(() -> probe.metadata(List.of()).data().controllerId() == ControllerNode.ID);
+                }
+            }
 
             for (int broker : List.of(3, 2)) {
                 cluster.shutDown(broker);

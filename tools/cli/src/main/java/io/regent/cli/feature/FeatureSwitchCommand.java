@@ -154,6 +154,7 @@ abstract class FeatureSwitchCommand implements Callable<Integer> {
                 || failure.getCause() instanceof UnsupportedVersionException)) {
             return "";
         }
-        return " (the controller, node " + cluster.metadata(List.of()).data().controllerId() + ", runs Apache Kafka)";
+        return " (the controller, node " + cluster.metadata(List.of()).data().controllerId()
+                + ", runs Apache Kafka, but features need Regent on every node)";
     }
 }

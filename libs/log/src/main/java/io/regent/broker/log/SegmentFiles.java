@@ -42,12 +42,13 @@ public final class SegmentFiles {
 
     private final LogEnvironment environment;
     private final LogSegments segments;
-    private final LogEpochs epochs;
+    private final Runnable flushEpochs;
 
-    SegmentFiles(LogEnvironment environment, LogSegments segments, LogEpochs epochs) {
+    /** @param flushEpochs writes the leader epochs if the log start has passed some of those in the file */
+    SegmentFiles(LogEnvironment environment, LogSegments segments, Runnable flushEpochs) {
         this.environment = environment;
         this.segments = segments;
-        this.epochs = epochs;
+        this.flushEpochs = flushEpochs;
     }
 
     /** @param sourceBytes the size of the segments whose batches will be copied into the new segment */
@@ -79,7 +80,7 @@ public final class SegmentFiles {
      */
     private void removeAfterEpochs(List<LogSegment> files, String logDir) {
         try {
-            epochs.flushIfShortened();
+            flushEpochs.run();
         } finally {
             // A write may fail for lack of the file descriptors that the removal frees.
             remove(files, logDir);

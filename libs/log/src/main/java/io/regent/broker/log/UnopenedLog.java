@@ -47,7 +47,7 @@ public final class UnopenedLog {
         this.topicPartition = LogDirNames.parse(dir);
         this.segments = new LogSegments(topicPartition);
         this.epochs = new LogEpochs(topicPartition, new EpochCheckpoint(dir, storedEpochs, environment, isClean));
-        this.files = new SegmentFiles(environment, segments, epochs);
+        this.files = new SegmentFiles(environment, segments, epochs::flushIfShortened);
         this.producers = new ProducerRecovery(this, logStartOffset);
     }
 

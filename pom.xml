@@ -98,7 +98,7 @@
     <!-- Most tests end before the optimizing compiler would pay. The broker's tests of concurrent code also run with it. -->
     <test.jvm.tuning>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.tuning>
     <!-- How many JVMs run the tests of a module side by side. Each loads and compiles the same classes, so at the first level only
-         the large modules have two. Thorough tests mostly wait, so a module that has many of them gets more. -->
+         the large modules have several. Thorough tests mostly wait, so a module that has many of them gets more. -->
     <first.level.forks>1</first.level.forks>
     <thorough.forks>1</thorough.forks>
     <test.forks>${first.level.forks}</test.forks>

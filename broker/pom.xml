@@ -11,7 +11,7 @@
   <description>A Kafka-compatible broker</description>
 
   <properties>
-    <first.level.forks>2</first.level.forks>
+    <first.level.forks>3</first.level.forks>
     <thorough.forks>4</thorough.forks>
   </properties>
 

@@ -12,6 +12,7 @@
   <description>The logs of partitions, their directories and the cleaner</description>
 
   <properties>
+    <first.level.forks>2</first.level.forks>
     <thorough.forks>2</thorough.forks>
   </properties>
 

@@ -11,6 +11,10 @@
   <name>Regent :: admin</name>
   <description>Reading, checking and operating a cluster</description>
 
+  <properties>
+    <first.level.forks>2</first.level.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -30,10 +30,10 @@
     <module>broker</module>
     <module>testkit</module>
     <module>tools/admin</module>
+    <module>tools/view</module>
     <module>tools/container</module>
     <module>tools/local-setup</module>
     <module>tools/migration</module>
-    <module>tools/view</module>
     <module>tools/cli</module>
     <module>tools/lab</module>
     <module>dist</module>

@@ -24,8 +24,8 @@ import org.apache.kafka.storage.internals.log.EpochEntry;
  * recovery point, where recovery trusts only the records.
  *
  * <p>A list that only adds epochs to the file therefore waits for the log's next flush. Any other change is written in
- * the background, where writes take turns in {@code PacedWrites}. A list that the file already has is not written
- * again, which is the usual case when a log is loaded.
+ * the background, where writes take turns in {@code PacedWrites}, or out of turn before deleted segments are removed. A
+ * list that the file already has is not written again, which is the usual case when a log is loaded.
  *
  * <p>Any thread may call it; it never writes an older list over a newer one.
  *
@@ -121,7 +121,7 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         synchronized (writing) {
             synchronized (this) {
                 scheduled = false;
-                if (pending == null || beginsWith(pending, stored)) {
+                if (!isShortened()) {
                     return;
                 }
                 truncated = !continues(pending, stored.getLast());
@@ -129,6 +129,11 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
         }
         // Truncations go first. If Kafka recovers this log, it adds the missing epochs, but keeps the removed ones.
         environment.pacedWrites().submit(backgroundWrite, truncated);
+    }
+
+    /** Whether the pending list lacks an entry that the file has. */
+    private synchronized boolean isShortened() {
+        return pending != null && !beginsWith(pending, stored);
     }
 
     private static boolean beginsWith(List<EpochEntry> epochs, List<EpochEntry> first) {
@@ -151,12 +156,9 @@ final class EpochCheckpoint extends LeaderEpochCheckpointFile {
 
     /** Writes the pending list now, unless it only adds epochs. A full disk postpones the write. */
     void flushIfShortened() {
-        synchronized (this) {
-            if (pending == null || beginsWith(pending, stored)) {
-                return;
-            }
+        if (isShortened()) {
+            flushUnlessOffline();
         }
-        flushUnlessOffline();
     }
 
     private void flushUnlessOffline() {

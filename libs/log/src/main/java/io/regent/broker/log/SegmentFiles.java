@@ -44,7 +44,7 @@ public final class SegmentFiles {
     private final LogSegments segments;
     private final Runnable flushEpochs;
 
-    /** @param flushEpochs writes the leader epochs if the log start has passed some of those in the file */
+    /** @param flushEpochs writes the leader epochs if their file has outdated entries */
     SegmentFiles(LogEnvironment environment, LogSegments segments, Runnable flushEpochs) {
         this.environment = environment;
         this.segments = segments;

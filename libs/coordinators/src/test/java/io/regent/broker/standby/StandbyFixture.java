@@ -103,6 +103,10 @@ public final class StandbyFixture implements AutoCloseable {
         logs.truncateTo(Map.of(partition, offset));
     }
 
+    void failDisk() {
+        logs.stopWriting();
+    }
+
     void delete() {
         logs.deleteAsync(List.of(partition));
     }

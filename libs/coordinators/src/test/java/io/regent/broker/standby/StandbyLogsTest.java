@@ -3,9 +3,15 @@ package io.regent.broker.standby;
 import static io.regent.broker.log.LogFixture.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.regent.broker.log.LogFixture;
+import io.regent.common.LogSummary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class StandbyLogsTest {
     private static final int MAX_BYTES = 4_000_000;
@@ -168,6 +175,34 @@ class StandbyLogsTest {
 
         assertThat(replica.standby.usedBytes()).isZero();
         assertThat(replica.standby.unreadyPartitions()).isZero();
+    }
+
+    @Test
+    void partitionsThatCannotBeReadShareOneLineInTheLog(@TempDir Path dir) throws InterruptedException {
+        Logger logger = (Logger) LoggerFactory.getLogger(StandbyLogs.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        LogSummary.flush();
+        logger.addAppender(lines);
+        logger.setLevel(Level.INFO);
+        try (StandbyFixture other = new StandbyFixture(dir, "other", MAX_BYTES)) {
+            for (StandbyFixture each : List.of(replica, other)) {
+                each.append(record("b", "2"));
+                each.log().updateHighWatermark(each.log().logEndOffset());
+                each.failDisk();
+            }
+            replica.read();
+            other.read();
+            LogSummary.flush();
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement(STRING)
+                .contains("2 partitions (state-0, ...)", "its files cannot be read");
     }
 
     private Optional<List<String>> values() {

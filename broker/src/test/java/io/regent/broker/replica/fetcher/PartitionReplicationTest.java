@@ -246,6 +246,27 @@ class PartitionReplicationTest {
     }
 
     @Test
+    void anOfflineLogDirectoryIsNotReportedAgainForEachPartition() {
+        follower.context.logs().stopWriting();
+
+        assertPaused(replication.apply(partition, beginning, answer(batch(0, EPOCH, "a"))));
+        assertThat(warnings()).isZero();
+    }
+
+    @Test
+    void anUnexpectedFailureInAnOnlineLogDirectoryIsLoggedOnce() {
+        FetchState next = replication.apply(partition, beginning, answer(batch(0, EPOCH, "a")));
+
+        next = replication.apply(partition, next, answer(batch(0, EPOCH, "a")));
+        replication.apply(partition, next, answer(batch(0, EPOCH, "a")));
+
+        assertThat(logged.list)
+                .filteredOn(event -> event.getLevel() == Level.ERROR)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsExactly("Failed to replicate orders-0 at offset 1; retrying");
+    }
+
+    @Test
     void aRefusedListOffsetsIsSentAgain() {
         for (Errors error : List.of(Errors.KAFKA_STORAGE_ERROR, Errors.FENCED_LEADER_EPOCH, Errors.NOT_CONTROLLER)) {
             server.listOffsetsError = Optional.of(error);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.admin.common.Home;
+import io.regent.it.fixtures.BuiltPackage;
 import io.regent.it.fixtures.ItCluster;
 import io.regent.testing.TestPorts;
 import java.io.IOException;
@@ -43,14 +44,14 @@ class RuntimeArchiveIT {
         Process build = new ProcessBuilder(
                         Home.directory().resolve("dist/add-java").toString(),
                         jdk.toString(),
-                        UnpackedPackage.archiveIn(Home.directory().resolve("dist/target"))
+                        BuiltPackage.tarballIn(Home.directory().resolve("dist/target"))
                                 .toString(),
                         directory.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
         assertThat(build.waitFor()).as(Files.readString(log)).isZero();
-        installed = UnpackedPackage.withoutJava(UnpackedPackage.archiveIn(directory), directory, "with java");
+        installed = UnpackedPackage.withoutJava(BuiltPackage.tarballIn(directory), directory, "with java");
     }
 
     @Test

@@ -1,16 +1,16 @@
 package io.regent.it.distribution;
 
-import io.regent.admin.common.Home;
-import io.regent.it.fixtures.PeerProcess;
+import io.regent.it.fixtures.BuiltPackage;
+import io.regent.it.fixtures.NodeArguments;
 import io.regent.local.node.BrokerJvm;
 import io.regent.local.node.RegentJvm;
 import io.regent.testing.ChildJvm;
 import io.regent.testing.InvariantCheck;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,21 +19,13 @@ record UnpackedPackage(Path home, Path tools) {
     private static final List<String> TOOLS = List.of("sh", "cat", "cksum", "dirname", "readlink", "sed", "tr");
 
     static UnpackedPackage in(Path directory, String name) throws Exception {
-        UnpackedPackage unpacked = withoutJava(archiveIn(Home.directory().resolve("dist/target")), directory, name);
+        UnpackedPackage unpacked = withoutJava(BuiltPackage.tarball(), directory, name);
         Files.createSymbolicLink(unpacked.tools().resolve("java"), Path.of(RegentJvm.currentJava()));
         return unpacked;
     }
 
-    static Path archiveIn(Path directory) throws IOException {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "regent-*.tar.gz")) {
-            return found.iterator().next();
-        }
-    }
-
     static UnpackedPackage withoutJava(Path archive, Path directory, String name) throws Exception {
-        Path home = Files.createDirectory(directory.resolve(name));
-        PeerProcess.run(List.of("tar", "xzf", archive.toString(), "--strip-components=1", "-C", home.toString()), "")
-                .succeeded();
+        Path home = BuiltPackage.unpack(archive, Files.createDirectory(directory.resolve(name)));
         return new UnpackedPackage(home, Files.createDirectory(directory.resolve("path"))).install(TOOLS);
     }
 
@@ -51,7 +43,7 @@ record UnpackedPackage(Path home, Path tools) {
     }
 
     /** A shell that runs commands of the manual in the package's directory. */
-    ProcessBuilder shell(String commands, Path output) {
+    ProcessBuilder shell(String commands, Path output) throws IOException {
         ProcessBuilder builder =
                 process(List.of("/bin/sh", "-c", commands), output).directory(home.toFile());
         // No directory can be made there, so that no recording of a class archive outlives the test.
@@ -64,10 +56,24 @@ record UnpackedPackage(Path home, Path tools) {
                                         List.of("-Dregent.no.warm.up=true"),
                                         BrokerJvm.QUICK_COMPILER_ONLY,
                                         ChildJvm.LOW_COST,
+                                        archiveOptions(),
                                         InvariantCheck.JVM_OPTIONS)
                                 .flatMap(List::stream)
                                 .collect(Collectors.joining(" ")));
         return builder;
+    }
+
+    /** The options name the archive by a link, because the variable cannot hold a path with spaces. */
+    private List<String> archiveOptions() throws IOException {
+        Optional<Path> archive = NodeArguments.archive();
+        if (archive.isEmpty()) {
+            return List.of();
+        }
+        Path link = tools.resolveSibling("regent.classes");
+        if (Files.notExists(link)) {
+            Files.createSymbolicLink(link, archive.get());
+        }
+        return List.of("-XX:AOTCache=" + link, "-XX:-AOTReplayTraining");
     }
 
     /** A process on that system, whose standard output and error go to the file. */

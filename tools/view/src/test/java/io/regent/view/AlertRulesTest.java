@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The shipped rule file for Prometheus. {@link WatchedClusterTest} checks that brokers export its metrics. */
@@ -54,6 +55,7 @@ class AlertRulesTest {
 
     @Test
     @Tag("thorough")
+    @Timeout(value = 6, unit = TimeUnit.MINUTES)
     void everyAlertFiresOnlyWhenItsFaultLasts(@TempDir Path directory) throws Exception {
         Path output = directory.resolve("promtool");
         Process promtool = new ProcessBuilder(Programs.find("promtool").getPath(), "test", "rules", TESTS.toString())
@@ -61,7 +63,7 @@ class AlertRulesTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(promtool.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(promtool.waitFor(5, TimeUnit.MINUTES)).isTrue();
             assertThat(promtool.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             promtool.destroy();

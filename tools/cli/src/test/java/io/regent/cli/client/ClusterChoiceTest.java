@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -185,6 +187,7 @@ class ClusterChoiceTest {
 
     /** The chosen cluster cannot be reached and all others can, so the failure shows where the command has gone. */
     @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void everyCommandThatConnectsGoesToTheChosenClusterAndNoOther() throws IOException {
         String closed = closedAddress();
         String invalid = "127.0.0.1:none";

@@ -32,11 +32,10 @@ import org.apache.kafka.streams.processor.api.Record;
 
 /** The Java program of {@code MemberHost}. It runs from its source, because the tests are compiled with Kafka 3.9. */
 public final class Kafka4Members implements ConsumerRebalanceListener {
-    private static final Duration POLL = Duration.ofMillis(30);
+    /** While brokers are away, a poll of the consumer and streams protocols keeps two threads busy, so it is short. */
+    private static final Duration POLL = Duration.ofMillis(5);
 
-    /**
-     * The pause after an empty poll. While brokers are away, a poll of the consumer protocol keeps two threads busy.
-     */
+    /** The pause after an empty poll. */
     private static final Duration IDLE_PAUSE = Duration.ofMillis(120);
 
     private final String group;
@@ -101,13 +100,8 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
                 consumer.subscribe(List.of(topic.split(",")), this);
             }
             while (!stop.isDone()) {
-                ConsumerRecords<String, String> records =
-                        pollOrRecover(consumer, POLL, () -> rewindToCommitted(consumer));
-                if (records.isEmpty()) {
-                    LockSupport.parkNanos(IDLE_PAUSE.toNanos());
-                    continue;
-                }
-                if (settings.get("enable.auto.commit").equals("true")) {
+                ConsumerRecords<String, String> records = pollOrRecover(consumer, () -> rewindToCommitted(consumer));
+                if (records.isEmpty() || settings.get("enable.auto.commit").equals("true")) {
                     continue;
                 }
                 if (producer == null) {
@@ -130,10 +124,13 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
      * @param recovery gets back the records that the failed poll had taken from other partitions. The client drops
      *     them, although it has advanced their positions.
      */
-    private static <K, V> ConsumerRecords<K, V> pollOrRecover(
-            Consumer<K, V> consumer, Duration timeout, Runnable recovery) {
+    private static <K, V> ConsumerRecords<K, V> pollOrRecover(Consumer<K, V> consumer, Runnable recovery) {
         try {
-            return consumer.poll(timeout);
+            ConsumerRecords<K, V> records = consumer.poll(POLL);
+            if (records.isEmpty()) {
+                LockSupport.parkNanos(IDLE_PAUSE.toNanos());
+            }
+            return records;
         } catch (IllegalStateException e) {
             if (!"Cannot set a new position without a valid current position".equals(e.getMessage())) {
                 throw e;
@@ -226,7 +223,7 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
 
         @Override
         public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
-            return pollOrRecover(delegate, timeout, () -> {});
+            return pollOrRecover(delegate, () -> {});
         }
     }
 

@@ -103,6 +103,8 @@ class ExactlyOnceIT {
                         "bootstrap.servers=" + cluster.bootstrap(),
                         "processing.guarantee=exactly_once_v2",
                         "session.timeout.ms=10000",
+                        // The input arrives twice a second, so a transaction is open nearly all the time.
+                        "commit.interval.ms=500",
                         "state.dir=" + directory.resolve(name)));
         return new RunningPeer(directory.resolve(name + ".log"), peer, STREAMS, properties.toString(), command);
     }

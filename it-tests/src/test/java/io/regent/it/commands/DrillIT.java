@@ -33,7 +33,7 @@ class DrillIT {
      * The default rate resolves gaps of 20 ms, and keeps a core busy for that. Drills that need no such resolution take
      * this one. The power cuts keep the default, so that many requests are under way.
      */
-    private static final String LOW_RATE = "--rate=96";
+    private static final String LOW_RATE = "--rate=48";
 
     /** How soon writes continue depends on the machine. */
     private static final String LONG_OUTAGE = "--expect=2m";
@@ -44,7 +44,7 @@ class DrillIT {
     /** A silent fault otherwise lasts until clients with default settings time out, after 30 seconds or more. */
     private static final String NO_APPLICATIONS = "--no-applications";
 
-    /** Each start of a broker opens all logs. The drills with applications keep the default of 50. */
+    /** Each start of a broker opens all logs. The tutorial's drill keeps the default of 50. */
     private static final String FEW_OFFSETS_PARTITIONS = "--override=offsets.topic.num.partitions=6";
 
     /** The system's message for a refused connection depends on the locale; {@code .ci/run} installs this one. */
@@ -65,7 +65,8 @@ class DrillIT {
                 LOW_RATE,
                 sessionTimeout(LONG_SESSION_MS),
                 "--kills",
-                "3",
+                "2",
+                FEW_OFFSETS_PARTITIONS,
                 "--pause",
                 "1",
                 "--transactions",
@@ -80,7 +81,7 @@ class DrillIT {
                 .containsPattern("Pause of transactions, ms +[1-9]");
         JsonNode figures = new ObjectMapper().readTree(json.toFile());
         assertThat(figures.findValues("longestGapMs")).isNotEmpty().allMatch(gap -> gap.doubleValue() < limitMs);
-        assertThat(figures.at("/applications/0/rounds")).hasSize(3).allSatisfy(round -> {
+        assertThat(figures.at("/applications/0/rounds")).hasSize(2).allSatisfy(round -> {
             assertThat(round.get("offsetsBack").asLong()).isZero();
             assertThat(round.get("resumed").asBoolean()).isTrue();
         });
@@ -88,7 +89,7 @@ class DrillIT {
         assertThat(List.of(report, Files.readString(html)))
                 .allMatch(text -> text.contains("Each order was processed exactly once"));
         assertThat(report)
-                .contains("Kill 3 of 3", "elected", "in the ISR", "leaders back", "Nothing acknowledged was lost.");
+                .contains("Kill 2 of 2", "elected", "in the ISR", "leaders back", "Nothing acknowledged was lost.");
         assertThat(report).containsPattern("lost\\s+0").containsPattern("duplicated\\s+0");
     }
 

@@ -71,7 +71,7 @@ class FailoverTutorialsIT {
         assertThat(commands).hasSize(1);
 
         // The drill's own limits are of speed, which a busy machine may miss. Its default rate would fill a core.
-        String printed = run(commands.getLast() + " --expect 2m --timeout 5m --rate 96 --pause 1");
+        String printed = run(commands.getLast() + " --expect 2m --timeout 5m --rate 48 --pause 1");
 
         assertShownAndPrinted(DRILL_LINES, "drill", printed);
         assertThat(page("drill")).contains("Load: 600 records/s");

@@ -6,7 +6,6 @@ import io.regent.admin.connect.ActiveController;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
-import io.regent.it.host.ColdJvms;
 import io.regent.local.process.Signal;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * acknowledged record is consumed once.
  */
 @Tag("thorough")
-@ColdJvms
 class BounceIT {
 
     private static final int MANY_ROUNDS = 5;

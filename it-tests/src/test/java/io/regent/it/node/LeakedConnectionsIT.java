@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.regent.it.fixtures.AckedLoad;
+import io.regent.it.fixtures.Commands;
 import io.regent.it.fixtures.ItCluster;
-import io.regent.it.fixtures.PeerProcess;
 import io.regent.local.node.NodeLauncher;
 import io.regent.local.node.RegentLauncher;
 import io.regent.testing.TestPorts;
@@ -119,9 +119,8 @@ class LeakedConnectionsIT {
         }
     }
 
-    private String health() throws Exception {
-        return PeerProcess.run(
-                        PeerProcess.regentCommand(List.of(), "health", "--bootstrap-server=" + cluster.bootstrap()), "")
+    private String health() {
+        return Commands.run("health", "--bootstrap-server=" + cluster.bootstrap())
                 .output();
     }
 }

@@ -87,7 +87,7 @@ class StalledDiskTest {
     @AfterAll
     static void stopBroker() throws Exception {
         broker.destroyForcibly().waitFor();
-        Files.readAllLines(dir.resolve("broker.out")).stream().limit(80).forEach(System.out::println);
+        System.out.println(Files.readString(dir.resolve("broker.out")));
     }
 
     private static void awaitOutput(String text) {

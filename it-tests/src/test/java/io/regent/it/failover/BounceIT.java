@@ -139,6 +139,7 @@ class BounceIT {
         return List.of(start % BROKERS + 1, (start + 1) % BROKERS + 1, (start + 2) % BROKERS + 1);
     }
 
+    /** TERM stands for a controlled shutdown, whose JVM is used again. {@link FailoverIT} sends the signal itself. */
     private static void bounce(int broker, Signal signal) {
         if (signal == Signal.KILL) {
             cluster.kill(broker);

@@ -6,6 +6,7 @@ import io.regent.admin.connect.ActiveController;
 import io.regent.admin.connect.ZooKeeperView;
 import io.regent.it.fixtures.AckedLoad;
 import io.regent.it.fixtures.ItCluster;
+import io.regent.it.host.ColdJvms;
 import io.regent.local.process.Signal;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * acknowledged record is consumed once.
  */
 @Tag("thorough")
+@ColdJvms
 class BounceIT {
 
     private static final int MANY_ROUNDS = 5;
@@ -139,7 +141,6 @@ class BounceIT {
         return List.of(start % BROKERS + 1, (start + 1) % BROKERS + 1, (start + 2) % BROKERS + 1);
     }
 
-    /** TERM stands for a controlled shutdown, whose JVM is used again. {@link FailoverIT} sends the signal itself. */
     private static void bounce(int broker, Signal signal) {
         if (signal == Signal.KILL) {
             cluster.kill(broker);

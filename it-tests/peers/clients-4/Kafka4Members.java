@@ -118,8 +118,10 @@ public final class Kafka4Members implements ConsumerRebalanceListener {
     }
 
     /**
-     * Survives a race in the client of the consumer and streams protocols (Kafka 4.3.1 and 4.4.0): a poll fails if the
-     * background thread notices a partition's new leader while the poll parses records of that partition.
+     * Polls briefly, and pauses if there is no record.
+     *
+     * <p>It survives a race in the client of the consumer and streams protocols (Kafka 4.3.1 and 4.4.0): a poll fails
+     * if the background thread notices a partition's new leader while the poll parses records of that partition.
      *
      * @param recovery gets back the records that the failed poll had taken from other partitions. The client drops
      *     them, although it has advanced their positions.

@@ -44,8 +44,7 @@ class RuntimeArchiveIT {
         Process build = new ProcessBuilder(
                         Home.directory().resolve("dist/add-java").toString(),
                         jdk.toString(),
-                        BuiltPackage.tarballIn(Home.directory().resolve("dist/target"))
-                                .toString(),
+                        BuiltPackage.tarball().toString(),
                         directory.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
